@@ -56,12 +56,18 @@ final class NextElectorate {
         this.agreedAt = this.member.now();
     }
 
-    /** Takes note of voters that are not here any more; to be called again and again. */
-    void noteLosses() {
+    /**
+     * Takes note of newcomers, and of voters that are not here any more; to be called
+     * again and again.
+     */
+    void noteMembers() {
         Electorate present = this.voting.electorate();
         if (present == null) {
             return;
         }
+        List<MemberId> newcomers = newcomers(present);
+        this.heardAt.keySet().retainAll(newcomers);
+        newcomers.forEach((newcomer) -> this.heardAt.putIfAbsent(newcomer, this.member.now()));
         List<String> here = this.member.directory().members().stream().map((member) -> member.id().address()).toList();
         this.lostAt.keySet().removeIf((address) -> here.contains(address) || !present.voters().containsKey(address));
         present.voters()
@@ -75,16 +81,17 @@ final class NextElectorate {
     @Nullable Electorate next(Electorate present) {
         String leaving = leaving(present);
         List<MemberId> newcomers = newcomers(present);
-        if (leaving != null && staysVoter(present)) {
-            return without(present, leaving);
-        }
-        if (leaving != null) {
+        if (leaving != null && !staysVoter(present)) {
             return newcomers.isEmpty() ? null : present.with(newcomers.getFirst(), this.strategy);
         }
         int size = present.voters().size();
         int best = present.bestSize(this.strategy, size + newcomers.size());
-        warn(present, best);
         boolean replacing = (isReplacing() || best <= size) && !this.lostAt.isEmpty();
+        boolean hasSuccessor = !newcomers.isEmpty() && (best > size || replacing);
+        if (leaving != null && !(hasSuccessor && isHardToSpare(present, leaving))) {
+            return without(present, leaving);
+        }
+        warn(present, best);
         if (!newcomers.isEmpty() && best > size && !replacing && isSettled(present) && isReady(newcomers)) {
             return present.with(newcomers.getFirst(), this.strategy);
         }
@@ -92,6 +99,15 @@ final class NextElectorate {
             return without(present, this.lostAt.keySet().iterator().next());
         }
         return (best < size) ? without(present, present.voters().lastEntry().getKey()) : null;
+    }
+
+    /**
+     * Whether a voter is still here, without which one crash would cost the quorum,
+     * perhaps for good. Others do not wait for newcomers: they have little time to leave.
+     */
+    private boolean isHardToSpare(Electorate present, String address) {
+        Electorate rest = present.without(address, this.strategy);
+        return !this.lostAt.containsKey(address) && rest.voters().size() - rest.count(this.lostAt) <= rest.quorum();
     }
 
     /** The fewer vote, the sooner most of them are lost. */
@@ -121,8 +137,6 @@ final class NextElectorate {
      * that needs its vote would end meanwhile.
      */
     private boolean isReady(List<MemberId> newcomers) {
-        this.heardAt.keySet().retainAll(newcomers);
-        newcomers.forEach((newcomer) -> this.heardAt.putIfAbsent(newcomer, this.member.now()));
         Instant heard = this.heardAt.getOrDefault(newcomers.getFirst(), this.member.now());
         return !this.member.now().isBefore(heard.plus(this.times.patience()));
     }

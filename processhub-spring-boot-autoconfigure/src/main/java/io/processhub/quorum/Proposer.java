@@ -72,7 +72,7 @@ final class Proposer implements Chair {
     @Override
     public void look() {
         notePause();
-        this.nextElectorate.noteLosses();
+        this.nextElectorate.noteMembers();
         Proposal current = this.proposal;
         if (!isEldest()) {
             this.proposal = null;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
@@ -68,9 +69,21 @@ final class Churn {
      * @return how many calls of the application were answered
      */
     static int play(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
-        Churn churn = new Churn(seed, tolerance, redundancy);
+        return play(seed, new Churn(seed, tolerance, redundancy), Churn::play);
+    }
+
+    /**
+     * Plays what {@code RunningHubTest} does to real members: they pause, too, and who
+     * leaves has a successor at another address, which does not wait for it.
+     */
+    static int restless(long seed, PartitionToleranceStrategy tolerance) {
+        return play(seed, new Churn(seed, tolerance, new Singularity()), Churn::stir);
+    }
+
+    private static int play(long seed, Churn churn, Consumer<Churn> life) {
         try {
-            churn.play();
+            churn.begin();
+            life.accept(churn);
             return churn.simulation.client().answers();
         }
         catch (AssertionError ex) {
@@ -79,10 +92,43 @@ final class Churn {
         }
     }
 
-    private void play() {
+    private void begin() {
         IntStream.range(0, MEMBERS).forEach((i) -> this.members.add(this.simulation.join()));
         this.simulation.meet();
         this.simulation.client().start(this.members.getFirst(), CHILDREN);
+    }
+
+    private void stir() {
+        this.simulation.run(Duration.ofSeconds(5));
+        SimNode missing = null;
+        for (int i = 0; i < EVENTS / 2; i++) {
+            this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
+            SimNode node = any(this.members.stream().filter(SimNode::isStaying).toList());
+            if (this.random.nextBoolean()) {
+                this.simulation.note("pause " + node.name());
+                node.pause(this.simulation.scheduler().millis(200, 2200));
+            }
+            else if (missing == null) {
+                go(node);
+                missing = node;
+            }
+            else {
+                replace(missing);
+                missing = null;
+            }
+        }
+        if (missing != null) {
+            replace(missing);
+        }
+        this.simulation.settleAlone();
+    }
+
+    private void replace(SimNode gone) {
+        this.members.set(this.members.indexOf(gone),
+                gone.isAlive() ? this.simulation.join() : this.simulation.succeed(gone));
+    }
+
+    private void play() {
         int mostMissing = 1 + this.random.nextInt(2);
         for (int i = 0; i < EVENTS; i++) {
             this.simulation.run(Duration.ofMillis(this.random.nextInt(2000)));

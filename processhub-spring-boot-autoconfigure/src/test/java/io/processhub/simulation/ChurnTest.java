@@ -39,6 +39,13 @@ class ChurnTest {
         play((seed) -> Churn.play(seed, tolerance));
     }
 
+    @ParameterizedTest
+    @MethodSource("threeOfFive")
+    void alsoWhenMembersPauseAndSuccessorsComeEarly(PartitionToleranceStrategy tolerance) {
+        assertThat(Seeds.sum(5 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("calls that were answered")
+            .isPositive();
+    }
+
     @Test
     void soDoReplicasAndOneOfEachChildIsActive() {
         Replication standby = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE);
