@@ -59,8 +59,9 @@
     </processhub.jvm-flags>
     <!-- The second compiler would take half of all time, for code that runs for seconds; and Hazelcast would take two fifths of
          the rest to move its usual 271 partitions whenever a member comes or goes. What one JVM compiles for many tests does not
-         fit into the first compiler's usual cache. -->
-    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false</processhub.tests.jvm-flags>
+         fit into the first compiler's usual cache, and the heap is not to be collected each time that classes need more room. -->
+    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
+    <processhub.tests.more-jvm-flags/>
   </properties>
 
   <dependencyManagement>
@@ -227,6 +228,7 @@
               <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <!-- It runs for a minute: the second compiler would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, MessageReceiver<String> {
 
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(Math.max(50, Customers.BETWEEN_CALLS.toMillis() / 4));
 
     private final Counts counts;
 

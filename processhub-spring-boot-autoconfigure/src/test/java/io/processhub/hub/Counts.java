@@ -2,11 +2,12 @@ package io.processhub.hub;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildContext;
@@ -27,11 +28,10 @@ final class Counts {
 
     private final Map<ChildKey, Kept> kept = new HashMap<>();
 
-    private final Set<Object> dead = new HashSet<>();
+    /** Weak, as hundreds of members die in an hour. */
+    private final Set<Object> dead = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final List<String> violations = new ArrayList<>();
-
-    private long calls;
 
     /** The latest epoch under which a child was seen active, and when it was first. */
     private record Acting(long epoch, long since) {
@@ -59,7 +59,6 @@ final class Counts {
 
     private synchronized void note(Object place, ChildContext<?> child, long epoch, long asked) {
         long now = System.nanoTime();
-        this.calls++;
         if (this.dead.contains(place)) {
             return;
         }
@@ -125,11 +124,6 @@ final class Counts {
 
     synchronized List<String> violations() {
         return List.copyOf(this.violations);
-    }
-
-    /** How often children were active when they asked. */
-    synchronized long calls() {
-        return this.calls;
     }
 
 }

@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
+import io.processhub.LongRun;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
@@ -28,6 +30,10 @@ import io.processhub.StopResult;
  */
 final class Customers {
 
+    /** Longer where several clusters share a small machine. */
+    static final Duration BETWEEN_CALLS = Duration
+        .ofMillis(Integer.getInteger("processhub.millis-between-calls", LongRun.size(200, 50)));
+
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Set<String> calling = ConcurrentHashMap.newKeySet();
@@ -36,7 +42,14 @@ final class Customers {
 
     private final Set<String> absent = new TreeSet<>();
 
+    private final LongAdder answers = new LongAdder();
+
     private int started;
+
+    /**
+     * None is stopped while fewer run: starts fail more often, and none would be left.
+     */
+    private int wanted;
 
     /** Hubs that have said that nothing of a start is left, nor comes. */
     private final Map<String, ProcessHubTemplate> rolledBack = new HashMap<>();
@@ -56,6 +69,7 @@ final class Customers {
     CompletableFuture<StartResult> start(ProcessHubTemplate hub, int count, Duration timeout) {
         int first = this.started;
         this.started += count;
+        this.wanted = Math.max(this.wanted, count);
         List<ChildSpec> specs = IntStream.range(first, this.started)
             .mapToObj((i) -> ChildSpec.of("c" + i, "counter", null))
             .toList();
@@ -77,9 +91,12 @@ final class Customers {
     }
 
     /** Stops children that run; whether they do so any more is not known till then. */
-    private CompletableFuture<StopResult> stop(ProcessHubTemplate hub, Random random, int count) {
+    private CompletableFuture<?> stop(ProcessHubTemplate hub, Random random, int count) {
         Set<String> chosen = new HashSet<>();
         List<String> all = List.copyOf(running());
+        if (all.size() < this.wanted) {
+            return CompletableFuture.completedFuture(null);
+        }
         random.ints(count, 0, all.size()).forEach((i) -> chosen.add(all.get(i)));
         CompletableFuture<StopResult> answer = hub.stopAll(chosen);
         synchronized (this) {
@@ -107,12 +124,9 @@ final class Customers {
      * started: by members that are here to see to that.
      */
     synchronized Set<String> absent() {
+        this.rolledBack.values().removeIf((hub) -> !hub.isAlive());
         Set<String> all = new TreeSet<>(this.absent);
-        this.rolledBack.forEach((id, hub) -> {
-            if (hub.isAlive()) {
-                all.add(id);
-            }
-        });
+        all.addAll(this.rolledBack.keySet());
         return all;
     }
 
@@ -122,7 +136,8 @@ final class Customers {
             if (this.calling.add(id)) {
                 try {
                     hub.ask(id, "count", Long.class, PATIENCE)
-                        .whenComplete((count, failure) -> this.calling.remove(id));
+                        .thenRun(this.answers::increment)
+                        .whenComplete((none, failure) -> this.calling.remove(id));
                 }
                 catch (RuntimeException ex) {
                     // no quorum, or a member that leaves
@@ -130,6 +145,11 @@ final class Customers {
                 }
             }
         }
+    }
+
+    /** How many of these calls were answered. */
+    long answers() {
+        return this.answers.sum();
     }
 
     /** Counts of children, by their names; those that do not answer are missing. */

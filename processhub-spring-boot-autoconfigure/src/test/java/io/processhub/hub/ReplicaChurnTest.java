@@ -3,6 +3,7 @@ package io.processhub.hub;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.Claim;
@@ -17,6 +18,7 @@ import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,17 +49,35 @@ class ReplicaChurnTest {
     @MethodSource
     void neverAreTwoActiveAndOneIsWhenAllIsQuiet(Factor factor, int children, PartitionToleranceStrategy tolerance)
             throws Exception {
+        play(factor, children, tolerance, LENGTH);
+    }
+
+    /** Many short lives: voters know least of each other while their cluster is young. */
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("lives")
+    void aYoungClusterNeverStandsStill(int life) throws Exception {
+        this.random.setSeed(this.random.nextLong() + life);
+        play(new Factor(2), 1000, new MajorityQuorum(MOST, true), Duration.ofSeconds(15));
+    }
+
+    static IntStream lives() {
+        return IntStream.range(0, Integer.getInteger("processhub.lives", 200));
+    }
+
+    private void play(Factor factor, int children, PartitionToleranceStrategy tolerance, Duration length)
+            throws Exception {
         Replication standby = new Replication(factor, Model.ACTIVE_PASSIVE, Signal.ALL);
         try (ReplicaHubs hubs = new ReplicaHubs(standby, tolerance)) {
             hubs.join(MOST);
             await().atMost(Duration.ofSeconds(30))
                 .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
             hubs.start(children);
-            churn(hubs);
+            churn(hubs, length);
             hubs.awaitOnOwners(children);
             int copies = Math.min(standby.copies(hubs.members().size()), hubs.members().size());
             await().untilAsserted(() -> assertOneActive(hubs, children, copies));
-            System.out.println(standby + " " + tolerance + ": " + hubs.record());
+            System.out.println("Figures of " + standby + " " + tolerance + ": " + hubs.record());
             assertThat(hubs.record().violations()).isEmpty();
         }
     }
@@ -69,8 +89,8 @@ class ReplicaChurnTest {
                 arguments(Factor.CLUSTER_SIZE, SOME, new Divergence()));
     }
 
-    private void churn(ReplicaHubs hubs) throws InterruptedException {
-        long end = System.nanoTime() + LENGTH.toNanos();
+    private void churn(ReplicaHubs hubs, Duration length) throws InterruptedException {
+        long end = System.nanoTime() + length.toNanos();
         while (System.nanoTime() < end) {
             long changes = hubs.record().changes() + this.random.nextInt(100);
             act(hubs);

@@ -1,14 +1,22 @@
 package io.processhub.hub;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
+import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
@@ -45,7 +53,9 @@ final class RestlessHubs implements AutoCloseable {
 
     private static final String HUB = "restless";
 
-    private static final int PORTS = 10;
+    static final int PORTS = 10;
+
+    private static final Pattern CHILD = Pattern.compile("\\bc\\d+\\b");
 
     private final HubSettings settings;
 
@@ -57,12 +67,18 @@ final class RestlessHubs implements AutoCloseable {
 
     private final List<RestlessMember> members = new CopyOnWriteArrayList<>();
 
+    private final Queue<Integer> portsOfKilled = new ArrayDeque<>();
+
     RestlessHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
+        this(redundancy, tolerance, FreePorts.first(PORTS));
+    }
+
+    /** Those of another JVM that names the same first port are in the same cluster. */
+    RestlessHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance, int port) {
         this.arbiter = Databases.arbiters(HUB);
         this.settings = new HubSettings(HUB, new ConsistentHashing(), redundancy, new ColdSwap(),
                 new PubSub(Duration.ofSeconds(5)), tolerance, LeaseSettings.DEFAULT, RestartPolicy.DEFAULT);
-        this.hazelcast = HazelcastSettings.DEFAULT.withClusterName(HUB + "-" + UUID.randomUUID())
-            .withPorts(FreePorts.first(PORTS), PORTS);
+        this.hazelcast = HazelcastSettings.DEFAULT.withClusterName(HUB + "-" + port).withPorts(port, PORTS);
     }
 
     /** One member, and what holds it up. */
@@ -107,9 +123,17 @@ final class RestlessHubs implements AutoCloseable {
         return this.members;
     }
 
+    /**
+     * At the address of one that was killed, if any: voters are known by their addresses.
+     */
     RestlessMember join() throws InterruptedException {
         MapQuorum guard = new MapQuorum(0);
         Config config = HazelcastConfigs.of(this.hazelcast);
+        if (!this.portsOfKilled.isEmpty()) {
+            ((ServerSocketEndpointConfig) Objects
+                .requireNonNull(config.getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER)))
+                .setPort(this.portsOfKilled.remove());
+        }
         if (this.settings.partitionTolerance().quorum(1) > 0) {
             HazelcastConfigs.protect(config, HUB, guard);
         }
@@ -127,16 +151,34 @@ final class RestlessHubs implements AutoCloseable {
             this.counts.forgetKept();
         }
         this.counts.kill(member);
+        this.portsOfKilled.add(member.instance.getCluster().getLocalMember().getAddress().getPort());
         member.instance.getLifecycleService().terminate();
         // what is left of it must not pile up in a long run
         Thread.startVirtualThread(() -> stop(member, Duration.ofMillis(1)));
     }
 
-    /** Has a member hand over its children and go; returns when it has. */
-    void leave(RestlessMember member) {
+    /** Has a member hand over its children and go; complete when it has. */
+    CompletableFuture<Void> leave(RestlessMember member) {
         this.members.remove(member);
-        stop(member, Duration.ofSeconds(30));
-        member.instance.shutdown();
+        return CompletableFuture.runAsync(() -> {
+            stop(member, Duration.ofSeconds(30));
+            member.instance.shutdown();
+        }, Thread::startVirtualThread);
+    }
+
+    /**
+     * What each member knows of the others, and of the first children that a text names.
+     */
+    String describe(String complaint) {
+        List<String> ids = CHILD.matcher(complaint).results().map(MatchResult::group).distinct().limit(3).toList();
+        StringBuilder text = new StringBuilder();
+        for (RestlessMember member : this.members) {
+            text.append("%n%s sees %d members on %d nodes, %s".formatted(member.id(), member.hub.members().size(),
+                    member.instance.getCluster().getMembers().size(), member.hub.quorum()));
+            ids.forEach((id) -> text.append("%n  %s runs here: %s, %s".formatted(id,
+                    member.workers.running().containsKey(ChildKey.of(id)), member.template.find(id))));
+        }
+        return text.toString();
     }
 
     private static void stop(RestlessMember member, Duration timeout) {

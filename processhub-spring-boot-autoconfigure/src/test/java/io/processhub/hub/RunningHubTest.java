@@ -28,9 +28,12 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -39,11 +42,12 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 /**
  * What holds for a running hub whenever all has been quiet for a while, whatever happened
  * before: members pause, die, leave and return about once a second, while all children
- * are called, keep their counts, and are started and stopped.
- * {@code -Dprocesshub.unrest-seconds=3600} lets each case go on for an hour,
- * {@code -Dprocesshub.seed=42} chooses what happens.
+ * are called, keep their counts, and are started and stopped. {@code .ci/soak} lets each
+ * case go on for an hour, {@code -Dprocesshub.seed=42} chooses what happens.
  */
 class RunningHubTest {
+
+    private static final Logger log = LoggerFactory.getLogger(RunningHubTest.class);
 
     private static final Duration UNREST = Duration
         .ofSeconds(Long.getLong("processhub.unrest-seconds", LongRun.size(5, 300)));
@@ -53,8 +57,6 @@ class RunningHubTest {
 
     /** All must be well when nothing has happened for so long. */
     private static final Duration QUIET = Duration.ofSeconds(30);
-
-    private static final Duration BETWEEN_CALLS = Duration.ofMillis(LongRun.size(200, 50));
 
     private static final int FEWEST = 4;
 
@@ -70,26 +72,30 @@ class RunningHubTest {
 
     private final List<CompletableFuture<?>> open = new ArrayList<>();
 
+    private final Map<String, Integer> events = new TreeMap<>();
+
+    /** How long it took each time until all was well. */
+    private final List<Duration> recoveries = new ArrayList<>();
+
     @ParameterizedTest
     @MethodSource
     void everyChildAnswersOnceAllIsQuiet(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance)
             throws Exception {
         try (RestlessHubs hubs = new RestlessHubs(redundancy, tolerance); this.clock) {
-            for (int i = 0; i < MOST; i++) {
-                hubs.join();
-            }
-            await().atMost(QUIET)
-                .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
-            this.customers.start(hubs.members().getFirst().template, CHILDREN, QUIET).join().orThrow();
-            var calls = this.clock.scheduleWithFixedDelay(() -> this.customers.call(any(hubs).template), 0,
-                    BETWEEN_CALLS.toMillis(), TimeUnit.MILLISECONDS);
+            begin(hubs, this.customers);
+            Random callers = new Random(this.random.nextLong());
+            var calls = this.clock.scheduleWithFixedDelay(() -> this.customers.call(any(hubs, callers).template), 0,
+                    Customers.BETWEEN_CALLS.toMillis(), TimeUnit.MILLISECONDS);
             long end = System.nanoTime() + UNREST.toNanos();
             while (System.nanoTime() - end < 0) {
                 stir(hubs);
-                await().atMost(QUIET).untilAsserted(() -> assertWell(hubs, redundancy));
+                awaitWell(hubs, redundancy);
             }
-            calls.cancel(false);
-            System.out.println(redundancy + " " + tolerance + ": " + hubs.counts().calls() + " calls");
+            assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
+            this.recoveries.sort(null);
+            System.out.printf("Figures of %s, %s: %s, %d answers, %d looks, well after %d ms (median), %d ms at most%n",
+                    tolerance, redundancy, this.events, this.customers.answers(), this.recoveries.size(),
+                    this.recoveries.get(this.recoveries.size() / 2).toMillis(), this.recoveries.getLast().toMillis());
         }
     }
 
@@ -100,9 +106,28 @@ class RunningHubTest {
             .flatMap((tolerance) -> Stream.of(arguments(new Singularity(), tolerance), arguments(standby, tolerance)));
     }
 
+    /** One after the other where cases run at the same time: the JVM is still slow. */
+    private static synchronized void begin(RestlessHubs hubs, Customers customers) throws InterruptedException {
+        for (int i = 0; i < MOST; i++) {
+            hubs.join();
+        }
+        await().atMost(QUIET).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+        customers.start(hubs.members().getFirst().template, CHILDREN, QUIET).join().orThrow();
+    }
+
     private RestlessMember any(RestlessHubs hubs) {
-        List<RestlessMember> members = hubs.members();
-        return members.get(this.random.nextInt(members.size()));
+        return any(hubs, this.random);
+    }
+
+    private static RestlessMember any(RestlessHubs hubs, Random random) {
+        List<RestlessMember> members = List.copyOf(hubs.members());
+        return members.get(random.nextInt(members.size()));
+    }
+
+    private RestlessMember note(String event, RestlessMember member) {
+        log.info("{} of {}", event, member.id());
+        this.events.merge(event, 1, Integer::sum);
+        return member;
     }
 
     private void stir(RestlessHubs hubs) throws Exception {
@@ -115,7 +140,7 @@ class RunningHubTest {
         CompletableFuture.allOf(this.open.toArray(CompletableFuture[]::new)).join();
         this.open.clear();
         while (hubs.members().size() < MOST) {
-            hubs.join();
+            note("join", hubs.join());
         }
     }
 
@@ -123,17 +148,16 @@ class RunningHubTest {
         this.open.add(this.customers.startAndStop(any(hubs).template, this.random, 3));
         int what = this.random.nextInt(6);
         if (what < 4) {
-            pause(any(hubs), 1 + this.random.nextInt(2));
+            pause(note("pause", any(hubs)), 1 + this.random.nextInt(2));
         }
         else if (hubs.members().size() <= FEWEST) {
-            hubs.join();
+            note("join", hubs.join());
         }
         else if (what == 4) {
-            hubs.kill(any(hubs));
+            hubs.kill(note("kill", any(hubs)));
         }
         else {
-            RestlessMember leaving = any(hubs);
-            this.open.add(CompletableFuture.runAsync(() -> hubs.leave(leaving), Thread::startVirtualThread));
+            this.open.add(hubs.leave(note("leave", any(hubs))));
         }
     }
 
@@ -149,16 +173,32 @@ class RunningHubTest {
         this.open.add(over);
     }
 
+    private void awaitWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
+        long begin = System.nanoTime();
+        try {
+            await().atMost(QUIET).untilAsserted(() -> assertWell(hubs, redundancy));
+        }
+        catch (ConditionTimeoutException ex) {
+            // threads do not do the same again, so this is all there is to go by
+            throw new AssertionError(ex.getMessage() + hubs.describe(String.valueOf(ex.getMessage())), ex);
+        }
+        this.recoveries.add(Duration.ofNanos(System.nanoTime() - begin));
+        log.info("all is well around {} after {}", hubs.members().getFirst().id(), this.recoveries.getLast());
+    }
+
     private void assertWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
         assertThat(hubs.counts().violations()).isEmpty();
         List<RestlessMember> members = hubs.members();
+        assertThat(TestHubs.haveAllVotes(members.stream().map((member) -> member.hub))).as("all members vote").isTrue();
         Map<ChildKey, ChildRecord> rows = new TreeMap<>();
         members.getFirst().template.children().forEach((row) -> rows.put(row.key(), row));
         Set<String> known = new TreeSet<>();
         rows.keySet().forEach((key) -> known.add(key.value()));
         assertThat(without(this.customers.running(), known)).as("children that were started, and are not known")
             .isEmpty();
-        assertThat(known).as("children that were stopped").doesNotContainAnyElementsOf(this.customers.absent());
+        assertThat(known.stream().filter(this.customers.absent()::contains))
+            .as("children that were stopped, and are known")
+            .isEmpty();
         Map<ChildKey, List<Role>> roles = new TreeMap<>();
         members.forEach((member) -> member.workers.running()
             .forEach((key, child) -> roles.computeIfAbsent(key, (k) -> new ArrayList<>()).add(child.role())));
