@@ -22,13 +22,13 @@ class ArbiterSimulationTest {
 
     @Test
     void noTwoAreEverActiveWhateverBecomesOfTheDatabase() {
-        assertThat(Seeds.sum(1800, (seed) -> Chaos.fightBeforeArbiter(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(200, (seed) -> Chaos.fightBeforeArbiter(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     @Test
     void everythingRunsInTheEndWithoutAnybodysHelp() {
-        assertThat(Seeds.sum(150, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(50, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.processhub.LongRun;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
@@ -35,10 +36,10 @@ class LongLifeTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void aMemberThatHasSeen100000ChangesRemembersAndDoesNoMoreThanAfter1000() throws Exception {
+    void aMemberThatHasSeenManyChangesRemembersAndDoesNoMoreThanAfter1000() throws Exception {
         List<Map<String, Long>> found = (List<Map<String, Long>>) new WorkLoader()
             .method(Ageing.class, "live", int[].class)
-            .invoke(null, new int[] { 1000, 100_000 });
+            .invoke(null, new int[] { 1000, LongRun.size(20_000, 100_000) });
         // bounded by itself: changes for voters that are behind
         found.forEach((what) -> what.remove("Holdings.log"));
         assertThat(found.getFirst().get("all steps")).isGreaterThan(10_000);

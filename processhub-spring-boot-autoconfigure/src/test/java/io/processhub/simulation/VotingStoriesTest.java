@@ -216,7 +216,7 @@ class VotingStoriesTest {
     void theStoryShowsTheMistake(Mutant mutant) throws ReflectiveOperationException {
         MutantLoader loader = new MutantLoader(mutant);
         long found = 0;
-        for (long seed = 0; seed < SEEDS_WITH_MISTAKE; seed++) {
+        for (long seed = 0; seed < SEEDS_WITH_MISTAKE && found <= SEEDS_WITH_MISTAKE / 2; seed++) {
             found += isShown(loader, seed) ? 1 : 0;
         }
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());

@@ -6,6 +6,7 @@ import java.util.Map;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.LongRun;
 import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
@@ -44,7 +45,7 @@ class WireFormatTest {
     @ValueSource(longs = { 1, 2, 3, 4, 5 })
     void everythingComesBackAsItWas(long seed) {
         WireSamples samples = new WireSamples(seed, false);
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < LongRun.size(10, 50); i++) {
             for (Class<?> kind : WireSamples.kinds()) {
                 Object value = samples.of(kind);
                 Object back = WireSamples.read(kind, WireSamples.bytes(value));
