@@ -35,7 +35,7 @@ public final class MisreadValues extends AbstractBindHandler {
 
     private static final String HIDDEN = "******";
 
-    private static final String SECRET_ALONE = "quotes, a comment, or characters in another encoding would be a part of it"
+    private static final String SECRET_ALONE = "quotes, or characters in another encoding would be a part of it"
             + " (expected: the secret alone)";
 
     private final boolean ofApplication;
