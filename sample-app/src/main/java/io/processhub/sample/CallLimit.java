@@ -1,9 +1,13 @@
 package io.processhub.sample;
 
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,27 +29,57 @@ final class CallLimit implements MeterBinder {
 
     private final Semaphore turns;
 
+    /** Without threads: when targets are slow, all monitors of a member wait here. */
+    private final Queue<Consumer<Turn>> waiting = new LinkedBlockingQueue<>();
+
     private long second;
 
     private int started;
 
     CallLimit(SampleProperties properties) {
         this.most = properties.callsAtOnce();
-        this.turns = new Semaphore(this.most, true);
+        this.turns = new Semaphore(this.most);
     }
 
-    /** Somebody's turn to call; ends when it is closed. */
-    interface Turn extends AutoCloseable {
+    /** Somebody's turn to call. It ends with its thread at the latest. */
+    interface Turn {
 
-        @Override
-        void close();
+        void end();
 
     }
 
-    /** Waits for a turn. */
-    Turn take() throws InterruptedException {
-        this.turns.acquire();
-        return this.turns::release;
+    /** Has a call made when it is its turn, on a thread that ends with it. */
+    void submit(Consumer<Turn> call) {
+        this.waiting.add(call);
+        startNext();
+    }
+
+    private void startNext() {
+        while (!this.waiting.isEmpty() && this.turns.tryAcquire()) {
+            Consumer<Turn> call = this.waiting.poll();
+            if (call == null) {
+                this.turns.release();
+            }
+            else {
+                Thread.ofVirtual().name("call").start(() -> make(call));
+            }
+        }
+    }
+
+    private void make(Consumer<Turn> call) {
+        AtomicBoolean ended = new AtomicBoolean();
+        Turn turn = () -> {
+            if (ended.compareAndSet(false, true)) {
+                this.turns.release();
+                startNext();
+            }
+        };
+        try {
+            call.accept(turn);
+        }
+        finally {
+            turn.end();
+        }
     }
 
     /**
@@ -63,7 +97,7 @@ final class CallLimit implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("sample.calls", () -> this.most - this.turns.availablePermits()).register(registry);
-        Gauge.builder("sample.calls.waiting", this.turns::getQueueLength).register(registry);
+        Gauge.builder("sample.calls.waiting", this.waiting::size).register(registry);
     }
 
 }

@@ -10,22 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param time when it began
  * @param status HTTP status, 0 if there was no answer
  * @param millis how long it took
- * @param error why there was no answer, null if there was one
+ * @param error why there was no answer, in one line; null if there was one
  */
 record CallResult(Instant time, int status, long millis, @Nullable String error) {
 
-    private static final int SHORTEST = Character.MAX_RADIX;
+    /** An error may quote what a server has sent, which has any length. */
+    static final int LONGEST_ERROR = 200;
 
-    /** In one line, which is shorter than JSON. */
-    String toLine() {
-        String line = Long.toString(this.time.toEpochMilli(), SHORTEST) + " " + this.status + " " + this.millis;
-        return (this.error != null) ? line + " " + this.error.replaceAll("\\R", " ") : line;
-    }
-
-    static CallResult ofLine(String line) {
-        String[] parts = line.split(" ", 4);
-        return new CallResult(Instant.ofEpochMilli(Long.parseLong(parts[0], SHORTEST)), Integer.parseInt(parts[1]),
-                Long.parseLong(parts[2]), (parts.length > 3) ? parts[3] : null);
+    CallResult {
+        if (error != null) {
+            error = error.codePoints()
+                .limit(LONGEST_ERROR)
+                .map((character) -> Character.isISOControl(character) ? ' ' : character)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+        }
     }
 
     /** Whether the monitored endpoint works. */

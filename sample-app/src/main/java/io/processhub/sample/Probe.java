@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
 import io.processhub.Role;
@@ -45,11 +46,9 @@ final class Probe implements AutoCloseable {
         this.timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** Runs something after a while, on a thread that ends with it. */
-    Future<?> later(Duration delay, Runnable call) {
-        return this.timer.schedule(() -> {
-            Thread.ofVirtual().name("call").start(call);
-        }, delay.toNanos(), TimeUnit.NANOSECONDS);
+    /** Runs a call after a while, when it is its turn, on a thread that ends with it. */
+    Future<?> later(Duration delay, Consumer<CallLimit.Turn> call) {
+        return this.timer.schedule(() -> this.limit.submit(call), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -63,16 +62,14 @@ final class Probe implements AutoCloseable {
     }
 
     /**
-     * Calls what a child monitors, when it is its turn, and says who calls and by which
-     * right. An endpoint that does not answer in time is a result, not a failure.
-     * @return null if the child may not act any more by then
+     * Calls what a child monitors, and says who calls and by which right. An endpoint
+     * that does not answer in time is a result, not a failure.
+     * @return null if the child may not act any more
      * @throws InterruptedException if the monitor has to stop
      */
     @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child) throws InterruptedException {
-        try (CallLimit.Turn _ = this.limit.take()) {
-            long asked = System.nanoTime();
-            return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, asked)) : null;
-        }
+        long asked = System.nanoTime();
+        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, asked)) : null;
     }
 
     private HttpRequest request(ChildContext<UptimeMonitor.Args> child, long asked) {

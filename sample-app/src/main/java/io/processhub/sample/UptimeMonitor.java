@@ -112,7 +112,7 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
     private synchronized void callIn(Duration delay) {
         if (!this.stopped) {
             int number = ++this.latest;
-            this.next = this.probe.later(delay, () -> callIfItIsItsTurn(number));
+            this.next = this.probe.later(delay, (turn) -> callIfLatest(number, turn));
         }
     }
 
@@ -130,7 +130,7 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
         return begins;
     }
 
-    private void callIfItIsItsTurn(int number) {
+    private void callIfLatest(int number, CallLimit.Turn turn) {
         if (!begins(number)) {
             return;
         }
@@ -140,7 +140,7 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
             Duration interval = child.args().interval();
             boolean active = child.role() == Role.ACTIVE;
             if (active && !exportState().paused()) {
-                call(child);
+                call(child, turn);
                 keep(child, System.nanoTime());
             }
             this.calling = null;
@@ -158,8 +158,10 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
         }
     }
 
-    private void call(ChildContext<Args> child) throws InterruptedException {
+    private void call(ChildContext<Args> child, CallLimit.Turn turn) throws InterruptedException {
         CallResult result = this.probe.call(child);
+        // a database that is away must not hold up the calls of others
+        turn.end();
         if (result != null) {
             change((known) -> known.with(result));
             this.running.store(child, result);

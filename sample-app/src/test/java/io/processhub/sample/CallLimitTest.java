@@ -2,6 +2,10 @@ package io.processhub.sample;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -23,21 +27,34 @@ class CallLimitTest {
     }
 
     @Test
-    void whoIsOneTooManyWaitsAndIsCounted() throws InterruptedException {
+    void thoseThatAreTooManyWaitInTheirOrderAndAreCounted() {
         this.limit.bindTo(this.meters);
-        CallLimit.Turn first = this.limit.take();
-        Thread second = Thread.ofVirtual().start(() -> {
-            try (CallLimit.Turn _ = this.limit.take()) {
-                assertThat(meter("sample.calls")).isEqualTo(1);
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        await().until(() -> meter("sample.calls.waiting") == 1);
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        this.limit.submit((turn) -> answer.join());
+        List<Integer> all = IntStream.range(0, 1000).boxed().toList();
+        Queue<Integer> called = new ConcurrentLinkedQueue<>();
+        all.forEach((number) -> this.limit.submit((turn) -> called.add(number)));
         assertThat(meter("sample.calls")).isEqualTo(1);
-        first.close();
-        second.join();
+        assertThat(meter("sample.calls.waiting")).isEqualTo(1000);
+        answer.complete(null);
+        await().until(() -> called.size() == 1000 && meter("sample.calls") == 0);
+        assertThat(called).containsExactlyElementsOf(all);
+    }
+
+    @Test
+    void whoHasEndedItsTurnHoldsNobodyUpAndEndsItOnce() throws InterruptedException {
+        this.limit.bindTo(this.meters);
+        CompletableFuture<Thread> first = new CompletableFuture<>();
+        CompletableFuture<Thread> second = new CompletableFuture<>();
+        this.limit.submit((turn) -> {
+            turn.end();
+            second.join();
+            first.complete(Thread.currentThread());
+        });
+        this.limit.submit((turn) -> second.complete(Thread.currentThread()));
+        await().until(first::isDone);
+        first.join().join();
+        second.join().join();
         assertThat(meter("sample.calls")).isZero();
     }
 

@@ -21,6 +21,10 @@ class HistoryTest {
         return new CallResult(Instant.ofEpochSecond(second), 200, 1, null);
     }
 
+    private static CallResult failed(int second, String error) {
+        return new CallResult(Instant.ofEpochSecond(second), 0, 1, error);
+    }
+
     private static History of(CallResult... results) {
         return List.of(results).reversed().stream().reduce(History.NONE, History::with, History::with);
     }
@@ -44,14 +48,36 @@ class HistoryTest {
         assertThat(history.with(of(at(200))).results()).hasSize(History.LONGEST).startsWith(at(200), at(100));
     }
 
-    /** Members of both versions run beside each other, and states in a database stay. */
     @Test
-    void itIsKeptAsEarlierVersionsKeptIt() {
+    void whatIsKeptIsReadAsItWas() {
+        CallResult[] results = { at(9), failed(8, "no route to 東京"), failed(7, "no route to 東京"), failed(6, ""),
+                new CallResult(Instant.ofEpochSecond(70), 503, 12, null), at(4), at(4) };
+        History history = of(results).paused(true);
+        History read = JSON.readValue(JSON.writeValueAsString(history), History.class);
+        assertThat(read).isEqualTo(history);
+        assertThat(read.results()).containsExactly(results);
+        assertThat(JSON.readValue(JSON.writeValueAsString(History.NONE), History.class).results()).isEmpty();
+    }
+
+    @Test
+    void aFullHistoryIsSmallWhetherItsTargetIsUpOrDown() {
+        History up = History.NONE;
+        History down = History.NONE;
+        for (int call = 0; call < 100; call++) {
+            int second = 1_800_000_000 + 300 * call;
+            up = up.with(at(second));
+            down = down.with(failed(second, "Invalid status line: " + "x".repeat(100_000)));
+        }
+        assertThat(JSON.writeValueAsBytes(up)).hasSizeLessThan(300);
+        assertThat(JSON.writeValueAsBytes(down)).hasSizeLessThan(300 + CallResult.LONGEST_ERROR);
+    }
+
+    @Test
+    void whatEarlierVersionsLeftInADatabaseIsReadWhole() {
         History history = of(new CallResult(Instant.EPOCH, 0, 2, "refused\nat once"), at(1));
         String kept = "{\"calls\":2,\"up\":1,\"paused\":false,\"results\":["
                 + "{\"time\":\"1970-01-01T00:00:00Z\",\"status\":0,\"millis\":2,\"error\":\"refused at once\"},"
                 + "{\"time\":\"1970-01-01T00:00:01Z\",\"status\":200,\"millis\":1,\"error\":null}]}";
-        assertThat(JSON.readTree(JSON.writeValueAsString(history))).isEqualTo(JSON.readTree(kept));
         assertThat(JSON.readValue(kept, History.class)).isEqualTo(history);
         assertThat(JSON
             .readValue("{\"results\":[{\"time\":\"1970-01-01T00:00:01Z\",\"status\":200,\"millis\":1}]}", History.class)

@@ -36,7 +36,7 @@ public final class ImportBenchmark {
                             (member.cpuMillis() - cpu) / monitors);
                     report.add("heap in use after the import", SUBJECT, monitors, "MB", member.heapMegabytes());
                     if (calls > 0) {
-                        target.awaitCalls(calls);
+                        target.awaitCalls(calls, member);
                         report.add("heap in use when each has called " + calls + " times or more", SUBJECT, monitors,
                                 "MB", member.heapMegabytes());
                     }

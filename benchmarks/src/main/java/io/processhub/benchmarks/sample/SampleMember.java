@@ -36,9 +36,9 @@ final class SampleMember implements AutoCloseable {
         this.url = "http://127.0.0.1:" + (port + 10);
         Path logs = Files.createDirectories(Path.of(options.text("out"), "logs"));
         this.process = new ProcessBuilder(BIN.resolve("java").toString(), "-Xmx" + options.text("heap"),
-                "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow",
-                "-jar", jar().toString(), "--sample.demo=false", "--server.port=" + (port + 10),
-                "--processhub.cluster.port=" + port, "--processhub.cluster.join.mode=single")
+                "-XX:+ExitOnOutOfMemoryError", "--sun-misc-unsafe-memory-access=allow", "-jar", jar().toString(),
+                "--sample.demo=false", "--server.port=" + (port + 10), "--processhub.cluster.port=" + port,
+                "--processhub.cluster.join.mode=single")
             .redirectErrorStream(true)
             .redirectOutput(logs.resolve("sample.log").toFile())
             .start();
@@ -67,7 +67,7 @@ final class SampleMember implements AutoCloseable {
         return this.client.send(request, BodyHandlers.discarding()).statusCode();
     }
 
-    private void requireAlive() {
+    void requireAlive() {
         if (!this.process.isAlive()) {
             throw new IllegalStateException("the member has ended; see logs/sample.log");
         }

@@ -46,8 +46,9 @@ final class Target implements AutoCloseable {
     }
 
     /** Waits until each monitor has called so many times. */
-    void awaitCalls(int least) throws InterruptedException {
+    void awaitCalls(int least, SampleMember caller) throws InterruptedException {
         while (IntStream.range(0, this.calls.length()).anyMatch((i) -> this.calls.get(i) < least)) {
+            caller.requireAlive();
             Thread.sleep(LOOK_MILLIS);
         }
     }
