@@ -11,6 +11,7 @@ import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.protocol.Electorate;
 import io.processhub.protocol.LocalMember;
+import io.processhub.protocol.Term;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,12 @@ final class NextElectorate {
     private final Map<MemberId, Instant> heardAt = new HashMap<>();
 
     private Instant agreedAt = Instant.MIN;
+
+    /** Since when a voter that leaves waits for the next newcomer to be let in. */
+    private Instant keptSince = Instant.MIN;
+
+    /** Who has voted since then. */
+    private Map<String, Term> keptAmong = Map.of();
 
     private int warnedOf;
 
@@ -86,12 +93,25 @@ final class NextElectorate {
         }
         int size = present.voters().size();
         int best = present.bestSize(this.strategy, size + newcomers.size());
-        boolean replacing = (isReplacing() || best <= size) && !this.lostAt.isEmpty();
-        boolean hasSuccessor = !newcomers.isEmpty() && (best > size || replacing);
-        if (leaving != null && !(hasSuccessor && isHardToSpare(present, leaving))) {
-            return without(present, leaving);
+        if (leaving == null) {
+            this.keptAmong = Map.of();
+            warn(present, best);
+            return towards(best, present, newcomers);
         }
-        warn(present, best);
+        if (!newcomers.isEmpty() && best >= size && isKeptForSuccessor(present, leaving)) {
+            // for a moment one more may vote than the strategy wants: a quorum stays a
+            // majority
+            return towards(size + 1, present, newcomers);
+        }
+        return without(present, firstToGo(present, leaving));
+    }
+
+    /**
+     * The next step to so many voters, all of them here; null if none is to be made now.
+     */
+    private @Nullable Electorate towards(int best, Electorate present, List<MemberId> newcomers) {
+        int size = present.voters().size();
+        boolean replacing = (isReplacing() || best <= size) && !this.lostAt.isEmpty();
         if (!newcomers.isEmpty() && best > size && !replacing && isSettled(present) && isReady(newcomers)) {
             return present.with(newcomers.getFirst(), this.strategy);
         }
@@ -102,12 +122,33 @@ final class NextElectorate {
     }
 
     /**
-     * Whether a voter is still here, without which one crash would cost the quorum,
-     * perhaps for good. Others do not wait for newcomers: they have little time to leave.
+     * Whether a voter that leaves has to wait for a newcomer: without it one crash would
+     * cost the quorum, perhaps for good. Not for long, as it has little time to leave.
      */
-    private boolean isHardToSpare(Electorate present, String address) {
-        Electorate rest = present.without(address, this.strategy);
-        return !this.lostAt.containsKey(address) && rest.voters().size() - rest.count(this.lostAt) <= rest.quorum();
+    private boolean isKeptForSuccessor(Electorate present, String leaving) {
+        Electorate rest = present.without(leaving, this.strategy);
+        if (this.lostAt.containsKey(leaving) || countHere(rest) > rest.quorum()) {
+            return false;
+        }
+        if (!present.voters().equals(this.keptAmong)) {
+            this.keptAmong = present.voters();
+            this.keptSince = this.member.now();
+        }
+        return this.member.now().isBefore(this.keptSince.plus(this.times.duration().multipliedBy(PATIENCE)));
+    }
+
+    /**
+     * A lost voter goes before one that leaves, if those that stay would be too few ever
+     * to agree to another change.
+     */
+    private String firstToGo(Electorate present, String leaving) {
+        Electorate rest = present.without(leaving, this.strategy);
+        return (this.lostAt.containsKey(leaving) || countHere(rest) >= rest.majority()) ? leaving
+                : this.lostAt.keySet().iterator().next();
+    }
+
+    private int countHere(Electorate electorate) {
+        return electorate.voters().size() - electorate.count(this.lostAt);
     }
 
     /** The fewer vote, the sooner most of them are lost. */

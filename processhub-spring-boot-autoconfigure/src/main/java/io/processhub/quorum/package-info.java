@@ -104,6 +104,8 @@
  * <li>A voter that leaves is let go after the newcomers that wait have been let in, if
  * the others could not bear a crash without it. Otherwise a quick deployment leaves two
  * voters among five members, and the next crash stops all of them for good.</li>
+ * <li>Lost voters are let go before one that leaves, if the others could not agree to
+ * that without it.</li>
  * <li>When a voter is let go, those that stay read each other's grants: it may have been
  * one of two that knew of a grant, and the other one may crash. Nobody learns that from a
  * voter that was let in since.</li>

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.Seeds;
+import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import org.junit.jupiter.api.Test;
@@ -46,10 +47,16 @@ class SuccessorsFirstTest {
         });
     }
 
-    @Test
-    void oneOfThreeMayCrashAsSoonAsOneHasLeft() {
+    static Stream<PartitionToleranceStrategy> twoOfThree() {
+        return Stream.of(new MajorityQuorum(3, true), new StaticQuorum(2, false),
+                new DynamicQuorum(60, Duration.ofSeconds(30)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void oneOfThreeMayCrashAsSoonAsOneHasLeft(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+            Stage stage = new Stage(seed, tolerance);
             crashAfter(stage, List.of(stage.a()));
         });
     }
@@ -62,6 +69,45 @@ class SuccessorsFirstTest {
             assertThat(stage.passUntil(6000, () -> !stage.a().isAlive())).as("left").isTrue();
             assertThat(stage.passUntil(5000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
         });
+    }
+
+    /** A broken version was deployed, and is replaced in turn. */
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void successorsMayCrashWhileTheyAreLetIn(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            List<SimNode> broken = replace(stage, List.of(stage.a(), stage.b()));
+            stage.await("the first is let in", () -> stage.c().quorum().required() == 3);
+            broken.forEach(stage.simulation()::kill);
+            stage.pass(20_000);
+            broken.forEach((dead) -> stage.join());
+            assertThat(stage.simulation().alive()).hasSize(3).allMatch((node) -> node.quorum().held());
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void oneOfThreeMayLeaveAfterAnotherOneHasCrashed(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            stage.simulation().kill(stage.c());
+            stage.a().drain();
+            stage.await("left", () -> !stage.a().isAlive());
+            assertThat(stage.join().quorum().held()).isTrue();
+        });
+    }
+
+    @Test
+    void aSuccessorInACrashLoopKeepsNobodyFromLeaving() {
+        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        SimNode successor = replace(stage, List.of(stage.a())).getFirst();
+        for (int i = 0; i < 12; i++) {
+            stage.pass(800);
+            stage.simulation().kill(successor);
+            successor = stage.simulation().succeed(successor);
+        }
+        assertThat(stage.a().isAlive()).as("still here").isFalse();
     }
 
     private static void crashAfter(Stage stage, List<SimNode> leaving) {
