@@ -75,6 +75,9 @@ const found = (result) => result.error ?? `${result.status}`;
 
 function state(report) {
   const [newest] = report.results;
+  if (!report.answered) {
+    return "away";
+  }
   if (report.paused) {
     return "paused";
   }

@@ -11,6 +11,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * A table as spreadsheets save it: with commas, semicolons, tabs or bars between fields,
@@ -66,32 +67,46 @@ record Csv(List<String> columns, List<Row> rows) {
             .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
             .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .trimWhitespacesAroundQuotes(true)
+            .allowUnclosedQuote(false)
             .ofCsvRecord(text)
             .iterator();
-        int line = 1;
         try {
             for (int i = 0; i < TOP && records.hasNext(); i++) {
                 Row header = Row.of(records.next());
-                line = header.line();
                 List<String> columns = header.fields().stream().map((name) -> name.toLowerCase(Locale.ROOT)).toList();
                 if (columns.containsAll(required)) {
-                    return new Csv(columns, rows(records));
+                    required.forEach((column) -> requireOnce(column, columns, header.line()));
+                    return new Csv(columns, rows(records, header.line()));
                 }
             }
             return null;
         }
         catch (CsvParseException ex) {
-            throw new InvalidInputException("line " + line + " or later: " + ex.getMessage() + " (expected: CSV)");
+            // with another separator its quotes may be where they belong
+            return null;
         }
     }
 
-    private static List<Row> rows(Iterator<CsvRecord> records) {
+    private static void requireOnce(String column, List<String> columns, int line) {
+        if (Collections.frequency(columns, column) > 1) {
+            throw new InvalidInputException("line " + line + ": several columns " + column + " (expected: one)");
+        }
+    }
+
+    private static List<Row> rows(Iterator<CsvRecord> records, int header) {
         List<Row> rows = new ArrayList<>();
-        while (records.hasNext()) {
-            Row row = Row.of(records.next());
-            if (!row.isEmpty()) {
-                rows.add(row);
-            }
+        try {
+            records.forEachRemaining((record) -> {
+                Row row = Row.of(record);
+                if (!row.isEmpty()) {
+                    rows.add(row);
+                }
+            });
+        }
+        catch (CsvParseException ex) {
+            throw new InvalidInputException("after line " + (rows.isEmpty() ? header : rows.getLast().line()) + ": "
+                    + NestedExceptionUtils.getMostSpecificCause(ex).getMessage()
+                    + " (expected: a quote at both ends of a field, and two for each within it)");
         }
         return Collections.unmodifiableList(rows);
     }

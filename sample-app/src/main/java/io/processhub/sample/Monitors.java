@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
@@ -36,6 +37,8 @@ final class Monitors {
 
     /** For as many as that. A few are answered sooner, also if there is no quorum. */
     private static final Duration LONGEST_START = Duration.ofSeconds(30);
+
+    private static final Duration MOMENT = Duration.ofSeconds(2);
 
     private final ProcessHubTemplate hub;
 
@@ -81,15 +84,22 @@ final class Monitors {
         return this.hub.withTag(tag).stream().filter((row) -> row.key().value().compareTo(after) > 0).limit(limit);
     }
 
+    /** Asks again for a moment: a start is answered just before the monitor runs. */
     MonitorReport report(String id) {
-        ChildRecord row = this.hub.find(checked(id))
-            .orElseThrow(() -> Problems.notFound("there is no monitor '" + id + "'"));
-        History found = this.results.of(List.of(row)).get(id);
-        if (found == null && runs(row)) {
-            throw Problems.unavailable("monitor '" + id + "' runs on " + MonitorRow.of(row).member()
-                    + ", which does not answer, or it is on its way to another one; ask again");
+        long end = System.nanoTime() + MOMENT.toNanos();
+        while (true) {
+            ChildRecord row = this.hub.find(checked(id))
+                .orElseThrow(() -> Problems.notFound("there is no monitor '" + id + "'"));
+            History found = this.results.of(List.of(row)).get(id);
+            if (found != null || !runs(row)) {
+                return MonitorReport.of(MonitorRow.of(row), found);
+            }
+            if (System.nanoTime() - end > 0) {
+                throw Problems.unavailable("monitor '" + id + "' runs on " + MonitorRow.of(row).member()
+                        + ", which does not answer, or it is on its way to another one; ask again");
+            }
+            LockSupport.parkNanos(MOMENT.toNanos() / 40);
         }
-        return MonitorReport.of(MonitorRow.of(row), (found != null) ? found : History.NONE);
     }
 
     private static boolean runs(ChildRecord row) {
@@ -102,7 +112,7 @@ final class Monitors {
         List<ChildRecord> shown = rows.subList(0, Math.min(limit, rows.size()));
         Map<String, History> found = this.results.of(shown);
         return new MonitorReport.Page(shown.stream()
-            .map((row) -> MonitorReport.of(MonitorRow.of(row), found.getOrDefault(row.key().value(), History.NONE)))
+            .map((row) -> MonitorReport.of(MonitorRow.of(row), found.get(row.key().value())))
             .toList(), (rows.size() > limit) ? shown.getLast().key().value() : null);
     }
 

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
@@ -17,6 +18,8 @@ final class TargetUrl {
     static final int MAX_LENGTH = 2000;
 
     private static final int LAST_PORT = 65_535;
+
+    private static final Pattern SCHEME = Pattern.compile("\\p{Alpha}+:");
 
     private TargetUrl() {
     }
@@ -47,14 +50,15 @@ final class TargetUrl {
         }
         catch (URISyntaxException ex) {
             int at = ex.getIndex();
-            if (at < 0 || at >= url.length()) {
+            String wrong = (at >= 0 && at < url.length()) ? Character.toString(url.codePointAt(at)) : "";
+            String encoded = UriUtils.encode(wrong, StandardCharsets.UTF_8);
+            if (encoded.equals(wrong) || !SCHEME.matcher(url).lookingAt()) {
                 throw new IllegalArgumentException(
                         "url: " + ex.getReason() + " (expected: http://host/path, https://host/path or self:/path)",
                         ex);
             }
-            String wrong = new String(Character.toChars(url.codePointAt(at)));
-            throw new IllegalArgumentException("url: '" + wrong + "' after " + at + " characters (expected: "
-                    + UriUtils.encode(wrong, StandardCharsets.UTF_8) + " in its place)", ex);
+            throw new IllegalArgumentException(
+                    "url: '" + wrong + "' after " + at + " characters (expected: " + encoded + " in its place)", ex);
         }
     }
 

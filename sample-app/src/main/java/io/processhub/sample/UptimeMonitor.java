@@ -112,7 +112,8 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
     private synchronized void callIn(Duration delay) {
         if (!this.stopped) {
             int number = ++this.latest;
-            this.next = this.probe.later(delay, (turn) -> callIfLatest(number, turn));
+            long due = System.nanoTime() + delay.toNanos();
+            this.next = this.probe.later(delay, (turn) -> callIfLatest(number, due, turn));
         }
     }
 
@@ -130,11 +131,10 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
         return begins;
     }
 
-    private void callIfLatest(int number, CallLimit.Turn turn) {
+    private void callIfLatest(int number, long due, CallLimit.Turn turn) {
         if (!begins(number)) {
             return;
         }
-        long begun = System.nanoTime();
         try {
             ChildContext<Args> child = Objects.requireNonNull(this.context);
             Duration interval = child.args().interval();
@@ -146,7 +146,7 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
             this.calling = null;
             // its role may change unheard
             Duration pause = (active || interval.compareTo(LOOK) < 0) ? interval : LOOK;
-            Duration left = pause.minusNanos(System.nanoTime() - begun);
+            Duration left = pause.minusNanos(System.nanoTime() - due);
             callIn(left.isPositive() ? left : Duration.ZERO);
         }
         catch (InterruptedException ex) {

@@ -34,6 +34,29 @@ class CsvTest {
         assertThat(read(text)).containsExactly(List.of("a", "x"), List.of("b", "y"));
     }
 
+    @ParameterizedTest
+    @ValueSource(chars = { ',', ';', '\t', '|' })
+    void quotesGoWithEverySeparator(char separator) {
+        for (String text : List.of("'id'_'url'\r\n'a_b'_'x'\r\n", "id_url\n'a_b'_x", "'Our sites'_\nid_url\n'a_b'_x",
+                "'id'_'note'_'url'\n'a_b'__'x'", "note_id_url\n_'a_b'_x")) {
+            assertThat(read(text.replace('\'', '"').replace('_', separator))).as(text)
+                .containsExactly(List.of("a" + separator + "b", "x"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "id,url,note\na,x,\nb,y,\"oops\nc,z,\n", "id;url\na;x\n\"b\"c;y\n" })
+    void aStrayQuoteSwallowsNothing(String text) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read(text))
+            .withMessageContainingAll("after line 2: ", "a quote at both ends");
+    }
+
+    @Test
+    void ofTwoColumnsWithOneNameNoneIsChosen() {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read("id,url,URL\na,x,y"))
+            .withMessage("line 1: several columns url (expected: one)");
+    }
+
     @Test
     void quotedFieldsHoldSeparatorsLineBreaksAndDoubledQuotes() {
         assertThat(read("id,url\n\"a,b\",\"say \"\"hi\"\"\r\nnow\"\n"))
@@ -47,7 +70,7 @@ class CsvTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "", "\n", "id,link\na,x", "a,x\nb,y" })
+    @ValueSource(strings = { "", "\n", "id,link\na,x", "name,url\n\"a\",x", "a,x\nb,y" })
     void aHeaderIsNeeded(String text) {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> Csv.read(text, COLUMNS))
             .withMessage("line 1: '" + text.lines().findFirst().orElse("")

@@ -8,6 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,30 @@ class MonitorTakeoverTest {
             cluster.kill(first);
             TestMember second = cluster.awaitRunningElsewhere("site", first);
             await().untilAsserted(() -> assertThat(results(second)).endsWith(oldest));
+        }
+    }
+
+    @Test
+    void aMonitorThatItsMemberDoesNotShowYetIsWaitedForAndNotTakenForNew() throws IOException {
+        int port = FreePorts.first(1);
+        try (Target target = new Target();
+                ClusterTestKit cluster = ClusterTestKit.of(SampleApplication.class)
+                    .properties("sample.demo=false")
+                    .start(1)) {
+            Monitors monitors = cluster.members().getFirst().bean(Monitors.class);
+            cluster.join("server.port=" + port, "processhub.cluster.labels.http=http://127.0.0.1:" + port);
+            for (int i = 0; i < 100; i++) {
+                monitors
+                    .start(List
+                        .of(ChildSpec.of("site-" + i, UptimeMonitor.class, new Args(target.url("/"), Args.LONGEST))))
+                    .orThrow();
+                assertThat(monitors.report("site-" + i).answered()).isTrue();
+            }
+            // nobody listens where this one says that it does
+            cluster.join("processhub.cluster.labels.http=http://127.0.0.1:" + FreePorts.first(1));
+            await().untilAsserted(
+                    () -> assertThat(monitors.reports(null, "", 100).monitors()).extracting(MonitorReport::answered)
+                        .contains(true, false));
         }
     }
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.core.env.Environment;
+import org.springframework.web.util.UriUtils;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -34,7 +35,7 @@ abstract class OneMemberTest {
 
     @AfterEach
     void stopEverything() {
-        ids().forEach((id) -> this.api.delete("/monitors/" + id));
+        ids().forEach((id) -> this.api.delete("/monitors/" + UriUtils.encode(id, "UTF-8")));
         this.target.close();
     }
 

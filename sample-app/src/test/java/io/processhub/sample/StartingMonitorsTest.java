@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -41,6 +42,14 @@ class StartingMonitorsTest extends OneMemberTest {
             assertThat(outcome.path("outcome").asString()).isEqualTo("started");
             assertThat(outcome.path("member").asString()).isEqualTo(member().path("id").asString());
         }).extracting((outcome) -> outcome.path("id").asString()).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "UTF-8", "UTF-16LE", "UTF-16BE" })
+    void jsonIsReadAsWindowsSavesIt(String encoding) {
+        byte[] file = ("\uFEFF[\r\n" + json("Büro 東京", "1s") + "\r\n]\r\n").getBytes(Charset.forName(encoding));
+        assertThat(this.api.post("/monitors", "application/json", file).status()).isEqualTo(201);
+        assertThat(ids()).containsExactly("Büro 東京");
     }
 
     @Test

@@ -25,6 +25,8 @@ class UptimeMonitorArgsTest {
     @CsvSource(delimiter = '|', textBlock = """
             http://a b             | url: ' ' after 8 characters (expected: %20 in its place)
             http://a.example/?q={} | url: '{' after 20 characters (expected: %7B in its place)
+            'http://a.example/a|b' | 'url: ''|'' after 18 characters (expected: %7C in its place)'
+            127.0.0.1:8080/x       | url: Illegal character in scheme name (expected: http://host/path
             http:///path           | url: http:///path (expected: http://host/path
             https://user:pass@a.example/ | url: has a user or a password, which everyone here could read
             """)

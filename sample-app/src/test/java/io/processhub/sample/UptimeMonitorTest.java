@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,8 @@ class UptimeMonitorTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
 
+    private final CallLimit limit = new CallLimit(PROPERTIES);
+
     UptimeMonitorTest() throws IOException {
         this.target = new Target();
     }
@@ -36,7 +40,7 @@ class UptimeMonitorTest {
     }
 
     private UptimeMonitor bean() {
-        Probe probe = new Probe(this.client, new CallLimit(PROPERTIES), new StandardEnvironment(), PROPERTIES);
+        Probe probe = new Probe(this.client, this.limit, new StandardEnvironment(), PROPERTIES);
         RunningMonitors running = new RunningMonitors(
                 new StaticListableBeanFactory().getBeanProvider(FencedResults.class));
         return new UptimeMonitor(probe, running, PROPERTIES);
@@ -64,6 +68,22 @@ class UptimeMonitorTest {
             History later = (History) second.states().getLast();
             assertThat(later.calls()).isGreaterThan(known.calls());
             assertThat(later.results()).containsSequence(known.results().getFirst(), known.results().get(1));
+        }
+    }
+
+    @Test
+    void itWaitsWhileAsManyCallAsMay() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        this.limit.bindTo(meters);
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        for (int i = 0; i < PROPERTIES.callsAtOnce(); i++) {
+            this.limit.submit((turn) -> answers.join());
+        }
+        try (ChildTestKit _ = monitor(bean()).start()) {
+            await().until(() -> meters.get("sample.calls.waiting").gauge().value() > 0);
+            assertThat(calls()).isZero();
+            answers.complete(null);
+            await().until(() -> calls() > 1);
         }
     }
 
