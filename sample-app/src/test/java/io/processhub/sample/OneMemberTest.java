@@ -1,6 +1,7 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +36,7 @@ abstract class OneMemberTest {
 
     @AfterEach
     void stopEverything() {
-        ids().forEach((id) -> this.api.delete("/monitors/" + UriUtils.encode(id, "UTF-8")));
+        ids().forEach((id) -> this.api.delete("/monitors/" + UriUtils.encode(id, StandardCharsets.UTF_8)));
         this.target.close();
     }
 
