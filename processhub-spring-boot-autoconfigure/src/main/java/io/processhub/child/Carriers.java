@@ -35,6 +35,9 @@ public final class Carriers {
     /** More would not help, whatever the reason. */
     private static final int MOST_LENT = 64;
 
+    /** At one look; the next one goes on. */
+    private static final int MOST_NUDGES = 1000;
+
     /** Whether a child has got a carrier since the last look. */
     private static volatile boolean moving;
 
@@ -113,6 +116,9 @@ public final class Carriers {
     }
 
     private void adapt(boolean goOn) {
+        if (!goOn) {
+            nudge();
+        }
         if (!goOn && this.lent < MOST_LENT) {
             change(Math.min(this.lent + 1, MOST_AT_ONCE));
             this.calm = 0;
@@ -122,6 +128,21 @@ public final class Carriers {
             if (this.calm >= CALM) {
                 change(-1);
                 this.calm = 0;
+            }
+        }
+    }
+
+    /**
+     * The scheduler makes a carrier that it was allowed only when a thread comes to a
+     * queue that is empty or full. None of them becomes empty while all carriers are
+     * taken, so one is filled with threads that do nothing.
+     */
+    private static void nudge() {
+        VirtualThreadSchedulerMXBean scheduler = scheduler();
+        int carriers = scheduler.getPoolSize();
+        if (carriers < scheduler.getParallelism() && scheduler.getMountedVirtualThreadCount() >= carriers) {
+            for (int i = 0; i < MOST_NUDGES && scheduler.getPoolSize() == carriers; i++) {
+                ask();
             }
         }
     }
