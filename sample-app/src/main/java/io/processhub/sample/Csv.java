@@ -75,7 +75,7 @@ record Csv(List<String> columns, List<Row> rows) {
                 Row header = Row.of(records.next());
                 List<String> columns = header.fields().stream().map((name) -> name.toLowerCase(Locale.ROOT)).toList();
                 if (columns.containsAll(required)) {
-                    required.forEach((column) -> requireOnce(column, columns, header.line()));
+                    required.forEach((column) -> requireOnce(column, columns, "line " + header.line()));
                     return new Csv(columns, rows(records, header.line()));
                 }
             }
@@ -87,9 +87,9 @@ record Csv(List<String> columns, List<Row> rows) {
         }
     }
 
-    private static void requireOnce(String column, List<String> columns, int line) {
+    static void requireOnce(String column, List<String> columns, String place) {
         if (Collections.frequency(columns, column) > 1) {
-            throw new InvalidInputException("line " + line + ": several columns " + column + " (expected: one)");
+            throw new InvalidInputException(place + ": several columns " + column + " (expected: one)");
         }
     }
 

@@ -51,6 +51,7 @@ final class MonitorBatch {
      */
     static List<ChildSpec> ofCsv(byte[] file, @Nullable Charset charset) {
         Csv table = Csv.read(TextFile.read(file, charset), COLUMNS);
+        Csv.requireOnce("tags", table.columns(), "header");
         MonitorBatch batch = new MonitorBatch();
         table.rows().forEach((row) -> batch.add("line " + row.line(), () -> request(table, row)));
         return batch.specs("lines with id, url and interval after the header");

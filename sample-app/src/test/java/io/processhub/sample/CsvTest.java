@@ -55,6 +55,9 @@ class CsvTest {
     void ofTwoColumnsWithOneNameNoneIsChosen() {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read("id,url,URL\na,x,y"))
             .withMessage("line 1: several columns url (expected: one)");
+        byte[] file = "id,url,interval,tags,tags\na,self:/,1s,x,y".getBytes(StandardCharsets.UTF_8);
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> MonitorBatch.ofCsv(file, null))
+            .withMessage("header: several columns tags (expected: one)");
     }
 
     @Test
