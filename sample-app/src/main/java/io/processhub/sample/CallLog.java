@@ -25,7 +25,8 @@ final class CallLog {
         for (CallResult result : results) {
             String line = (result.time().toEpochMilli() - above.time().toEpochMilli()) + " " + result.millis();
             if (result.status() != above.status() || !Objects.equals(result.error(), above.error())) {
-                line += " " + result.status() + ((result.error() != null) ? " " + result.error() : "");
+                line += " " + result.status()
+                        + ((result.error() != null) ? " " + result.error().replaceAll("\\R", " ") : "");
             }
             log.add(line);
             above = result;

@@ -128,7 +128,7 @@ final class Probe implements AutoCloseable {
 
     private static String text(Throwable failure) {
         String name = failure.getClass().getSimpleName();
-        return (failure.getMessage() != null) ? name + ": " + failure.getMessage() : name;
+        return (failure.getMessage() != null) ? CallResult.shortened(name + ": " + failure.getMessage()) : name;
     }
 
 }

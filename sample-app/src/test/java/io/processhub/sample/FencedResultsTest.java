@@ -72,7 +72,7 @@ class FencedResultsTest {
     @Test
     void longErrorsAreShortened() {
         assertThat(this.results.store(KEY, 1, new CallResult(Instant.EPOCH, 0, 0, "x".repeat(3000)))).isTrue();
-        assertThat(row().get("error")).asString().hasSize(CallResult.LONGEST_ERROR);
+        assertThat(row().get("error")).asString().hasSize(2000);
     }
 
     @Test

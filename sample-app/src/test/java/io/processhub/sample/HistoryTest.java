@@ -66,7 +66,7 @@ class HistoryTest {
         for (int call = 0; call < 100; call++) {
             int second = 1_800_000_000 + 300 * call;
             up = up.with(at(second));
-            down = down.with(failed(second, "Invalid status line: " + "x".repeat(100_000)));
+            down = down.with(failed(second, CallResult.shortened("Invalid status line: " + "x".repeat(100_000))));
         }
         assertThat(JSON.writeValueAsBytes(up)).hasSizeLessThan(300);
         assertThat(JSON.writeValueAsBytes(down)).hasSizeLessThan(300 + CallResult.LONGEST_ERROR);
@@ -79,6 +79,9 @@ class HistoryTest {
                 + "{\"time\":\"1970-01-01T00:00:00Z\",\"status\":0,\"millis\":2,\"error\":\"refused at once\"},"
                 + "{\"time\":\"1970-01-01T00:00:01Z\",\"status\":200,\"millis\":1,\"error\":null}]}";
         assertThat(JSON.readValue(kept, History.class)).isEqualTo(history);
+        String lengthy = "x".repeat(1000);
+        assertThat(JSON.readValue(kept.replace("refused at once", lengthy), History.class).results().getFirst().error())
+            .isEqualTo(lengthy);
         assertThat(JSON
             .readValue("{\"results\":[{\"time\":\"1970-01-01T00:00:01Z\",\"status\":200,\"millis\":1}]}", History.class)
             .results()).containsExactly(at(1));
