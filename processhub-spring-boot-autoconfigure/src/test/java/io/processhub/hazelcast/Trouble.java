@@ -8,17 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.util.ConcurrencyUtil;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import io.processhub.ChildKey;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.function.Executable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -92,6 +96,27 @@ public final class Trouble {
             return null;
         }
 
+    }
+
+    /**
+     * Hundreds of operations do without Hazelcast's default executor, which on one or two
+     * processors starts a platform thread for each task.
+     */
+    public static void assertFewThreads(Executable operations) throws Throwable {
+        Executor before = ConcurrencyUtil.getDefaultAsyncExecutor();
+        AtomicInteger uses = new AtomicInteger();
+        ConcurrencyUtil.setDefaultAsyncExecutor((task) -> {
+            uses.incrementAndGet();
+            before.execute(task);
+        });
+        try {
+            operations.execute();
+            // the cluster has some work of its own now and then
+            assertThat(uses).hasValueLessThan(30);
+        }
+        finally {
+            ConcurrencyUtil.setDefaultAsyncExecutor(before);
+        }
     }
 
 }

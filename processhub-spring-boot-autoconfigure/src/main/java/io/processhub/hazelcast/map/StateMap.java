@@ -50,7 +50,7 @@ final class StateMap {
             return CompletableFuture
                 .allOf(parts.entrySet()
                     .stream()
-                    .map((part) -> apply(node, part.getKey(), part.getValue()).thenAccept(states::putAll))
+                    .map((part) -> apply(node, part.getKey(), part.getValue(), states))
                     .toArray(CompletableFuture[]::new))
                 .thenApply((done) -> states);
         }
@@ -60,8 +60,12 @@ final class StateMap {
         }
     }
 
-    private CompletableFuture<Map<ChildKey, StoredState>> apply(NodeEngine node, int partition,
-            Map<Data, StateCommand> commands) {
+    /**
+     * Whatever follows a future of Hazelcast has to name its executor: on one or two
+     * processors the default one starts a platform thread each time.
+     */
+    private CompletableFuture<?> apply(NodeEngine node, int partition, Map<Data, StateCommand> commands,
+            Map<ChildKey, StoredState> answers) {
         StateBatch batch = new StateBatch(this.name, commands.keySet(),
                 new ApplyStateCommands(List.copyOf(commands.values())));
         return node.getOperationService()
@@ -69,7 +73,7 @@ final class StateMap {
             // also from the threads that tell of answers: they send the next batch
             .setAsync()
             .<MapEntries>invoke()
-            .thenApplyAsync((entries) -> read(node, entries), Runnable::run);
+            .thenAcceptAsync((entries) -> answers.putAll(read(node, entries)), Thread::startVirtualThread);
     }
 
     private static Map<ChildKey, StoredState> read(NodeEngine node, MapEntries entries) {

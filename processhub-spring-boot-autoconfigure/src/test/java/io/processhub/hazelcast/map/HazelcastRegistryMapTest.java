@@ -1,17 +1,13 @@
 package io.processhub.hazelcast.map;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.internal.util.ConcurrencyUtil;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.HazelcastConfigs;
@@ -59,25 +55,13 @@ class HazelcastRegistryMapTest extends RegistryMapContract {
         }
     }
 
-    /** On small machines each would be a platform thread. */
     @Test
-    void answersNeedNoThreadsOfHazelcast() throws Exception {
-        Executor before = ConcurrencyUtil.getDefaultAsyncExecutor();
-        AtomicInteger uses = new AtomicInteger();
-        ConcurrencyUtil.setDefaultAsyncExecutor((task) -> {
-            uses.incrementAndGet();
-            before.execute(task);
-        });
-        try {
+    void answersNeedNoThreadsOfHazelcast() throws Throwable {
+        Trouble.assertFewThreads(() -> {
             for (HazelcastRegistryMap map : newMap()) {
                 assertThat(await(map.apply(creates(0, 100)))).hasSize(100);
             }
-            // the cluster has some work of its own now and then
-            assertThat(uses).hasValueLessThan(30);
-        }
-        finally {
-            ConcurrencyUtil.setDefaultAsyncExecutor(before);
-        }
+        });
     }
 
     private static List<RegistryCommand> creates(int first, int count) {

@@ -62,6 +62,18 @@ class HazelcastStateStoreTest extends StateStoreContract {
         }
     }
 
+    @Test
+    void answersNeedNoThreadsOfHazelcast() throws Throwable {
+        HazelcastStateStore store = newStore().getFirst();
+        Trouble.assertFewThreads(() -> {
+            for (int child = 0; child < 100; child++) {
+                await(store.open(claim(child)));
+                assertThat(await(store.save(claim(child), 1, new byte[] { 1 })).version()).isEqualTo(1);
+                await(store.forget(claim(child).key(), claim(child).epoch()));
+            }
+        });
+    }
+
     private static StateClaim claim(int child) {
         return new StateClaim(ChildKey.of("child-" + child), 7, 100);
     }
