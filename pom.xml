@@ -39,6 +39,8 @@
 
     <!-- At home the sources are formatted; the profile "ci" makes it a check. -->
     <format.goal>apply</format.goal>
+    <!-- Error Prone takes two thirds of the time to compile. At home it leaves the tests alone; in the profile "ci" it does not. -->
+    <error-prone.skipped>generated-sources|src/test</error-prone.skipped>
     <!-- So that -DskipTests skips the tests with separate JVMs, too. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -59,8 +61,9 @@
     </processhub.jvm-flags>
     <!-- The second compiler would take half of all time, for code that runs for seconds; and Hazelcast would take two fifths of
          the rest to move its usual 271 partitions whenever a member comes or goes. What one JVM compiles for many tests does not
-         fit into the first compiler's usual cache, and the heap is not to be collected each time that classes need more room. -->
-    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
+         fit into the first compiler's usual cache, and the heap is not to be collected each time that classes need more room.
+         Huge pages, which only Linux has, save some per cent more. -->
+    <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
     <processhub.tests.more-jvm-flags/>
   </properties>
 
@@ -171,8 +174,6 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${processhub.tests.jvm-flags}</argLine>
-            <!-- Most tests await leases and members more than they compute. -->
-            <forkCount>4</forkCount>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -225,10 +226,13 @@
                 - StringSplitter: that empty parts at the end are dropped is welcome
                 - MissingOverride: examples are as short as in the documents
                 - the last six are matters of taste, and the formatter has its own. -->
-              <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF -XepExcludedPaths:.*/(${error-prone.skipped})/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <!-- It runs for a minute: the second compiler would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
+              <arg>-J-Xlog:pagesize=off</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -318,6 +322,7 @@
       </activation>
       <properties>
         <format.goal>validate</format.goal>
+        <error-prone.skipped>generated-sources</error-prone.skipped>
       </properties>
     </profile>
   </profiles>

@@ -363,54 +363,24 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Real members mostly wait, and random lives only compute: classes are shuffled, so that the ones fill the gaps of the
+           others. Their methods keep JUnit's order. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>5</forkCount>
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <properties>
+            <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Random lives compute all the time, so they run by themselves, and with the second compiler. One test that is asked for
-         by its name runs like all others. -->
-    <profile>
-      <id>lives-apart</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludes>
-                    <exclude>**/simulation/*</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>lives</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <argLine>${processhub.jvm-flags} -Xmx2g -XX:+UseParallelGC</argLine>
-                  <forkCount>1</forkCount>
-                  <includes combine.self="override">
-                    <include>**/simulation/*Test.java</include>
-                  </includes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -34,7 +34,7 @@ public final class Seeds {
         return (ONLY != null) ? 1 : (long) inEachBuild * LongRun.times();
     }
 
-    /** Plays them on all processors. */
+    /** Plays them; in the long run on all processors. */
     public static void play(int inEachBuild, LongConsumer life) {
         sum(inEachBuild, (seed) -> {
             life.accept(seed);
@@ -42,12 +42,11 @@ public final class Seeds {
         });
     }
 
-    /** Plays them on all processors, and adds up what they answer. */
+    /** Plays them, and adds up what they answer. */
     public static long sum(int inEachBuild, LongUnaryOperator life) {
         String test = caller();
-        LongStream seeds = (ONLY != null) ? LongStream.of(ONLY)
-                : LongStream.range(FIRST, FIRST + count(inEachBuild)).parallel();
-        return seeds.map((seed) -> {
+        LongStream seeds = (ONLY != null) ? LongStream.of(ONLY) : LongStream.range(FIRST, FIRST + count(inEachBuild));
+        return ((LongRun.times() > 1) ? seeds.parallel() : seeds).map((seed) -> {
             try {
                 return life.applyAsLong(seed);
             }

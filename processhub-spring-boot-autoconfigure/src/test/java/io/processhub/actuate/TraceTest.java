@@ -19,6 +19,7 @@ import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.TestCluster;
 import io.processhub.autoconfigure.TestJvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootConfiguration;
@@ -48,6 +49,7 @@ class TraceTest {
         }
     }
 
+    @Tag("long")
     @Test
     void anAskFromOneJvmToAChildInAnotherIsOneTrace(@TempDir Path directory) throws IOException {
         TestCluster cluster = new TestCluster();

@@ -14,7 +14,9 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
 import io.processhub.HubProcess;
+import io.processhub.LongRun;
 import io.processhub.MessageReceiver;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.test.ClusterTestKit;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringBootConfiguration;
@@ -223,8 +226,7 @@ class ApplicationLifeTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Listener.class)
     static class Asking implements ApplicationRunner {
 
@@ -244,8 +246,7 @@ class ApplicationLifeTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Listener.class)
     static class Serving implements SmartLifecycle {
 
@@ -287,14 +288,12 @@ class ApplicationLifeTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     static class Below {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Listener.class)
     static class Waiting implements ApplicationRunner {
 
@@ -340,7 +339,7 @@ class ApplicationLifeTest {
             try {
                 while (child.isActive()) {
                     this.scheduler.submit(this.surroundings::use).get();
-                    Thread.sleep(1);
+                    Thread.sleep(LongRun.size(30, 1));
                 }
             }
             catch (InterruptedException ex) {
@@ -390,8 +389,7 @@ class ApplicationLifeTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Courier.class)
     static class Couriers {
 

@@ -14,6 +14,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
@@ -21,8 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
@@ -208,8 +208,7 @@ class ChildLifeTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ Beginner.class, Informed.class, Broken.class, Hasty.class, Clumsy.class })
     static class Application {
 

@@ -5,6 +5,8 @@ import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.LongRun;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
@@ -16,9 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.boot.SpringBootConfiguration;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -34,6 +35,8 @@ class ClusterSecretTest {
 
     private static final String SECRET = "processhub.cluster.secret=";
 
+    private static final int MEMBERS = LongRun.size(1, 2);
+
     private final Applications applications = new Applications();
 
     private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
@@ -48,11 +51,12 @@ class ClusterSecretTest {
     @MethodSource("strangers")
     void aMemberWithAnotherSecretOrNoneOrOfAnotherClusterIsNotTakenInAndBothSidesSaySo(List<String> settings,
             CapturedOutput output) {
-        List<ProcessHubTemplate> members = this.applications.startAll(2, Application.class, SECRET + "open sesame");
+        List<ProcessHubTemplate> members = this.applications.startAll(MEMBERS, Application.class,
+                SECRET + "open sesame");
         ProcessHubTemplate stranger = this.applications.start(Application.class, settings.toArray(String[]::new))
             .getBean(ProcessHubTemplate.class);
         assertThat(stranger.members()).hasSize(1);
-        assertThat(members).allSatisfy((member) -> assertThat(member.members()).hasSize(2));
+        assertThat(members).allSatisfy((member) -> assertThat(member.members()).hasSize(MEMBERS));
         String address = stranger.localMember().name();
         await().untilAsserted(() -> assertThat(output.toString().lines())
             .anyMatch((line) -> line.contains("invalid join request from [" + address.replace(":", "]:"))
@@ -119,8 +123,7 @@ class ClusterSecretTest {
             .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     static class Application {
 
     }

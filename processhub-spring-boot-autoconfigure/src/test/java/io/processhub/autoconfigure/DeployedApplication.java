@@ -16,6 +16,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -34,8 +33,7 @@ import org.springframework.context.event.EventListener;
 import static org.awaitility.Awaitility.await;
 
 /** Two versions of a small application: the second one has another type of child. */
-@SpringBootConfiguration
-@EnableAutoConfiguration
+@PlainApplication
 @Import(DeployedApplication.Counter.class)
 class DeployedApplication {
 

@@ -8,12 +8,12 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.annotation.Bean;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,14 +52,12 @@ class DifferentMembersTest {
         child.sleep(Duration.ofDays(1));
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     static class Caller {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     static class Worker {
 
         @Bean

@@ -9,13 +9,14 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildSpec;
+import io.processhub.LongRun;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -26,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 /** Children whose members all end, and that go on from what they had kept. */
 class DurableCheckpointsTest {
 
-    private static final int CHILDREN = 40;
+    private static final int CHILDREN = LongRun.size(10, 40);
 
     private final String house = UUID.randomUUID().toString();
 
@@ -99,8 +100,7 @@ class DurableCheckpointsTest {
         return this.applications.startAll(members, Application.class, all.toArray(String[]::new)).getFirst();
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ Tenant.class, Applications.Database.class })
     static class Application {
 

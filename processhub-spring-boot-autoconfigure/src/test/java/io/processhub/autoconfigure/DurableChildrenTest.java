@@ -16,6 +16,8 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.LongRun;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.durability.Postgres;
 import org.h2.tools.Server;
@@ -25,8 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -39,7 +40,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class DurableChildrenTest {
 
-    private static final int MEMBERS = 3;
+    private static final int MEMBERS = LongRun.size(2, 3);
 
     private static final int CHILDREN = 100;
 
@@ -185,8 +186,7 @@ class DurableChildrenTest {
         await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 0);
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ Lodger.class, Applications.Database.class })
     static class Application {
 

@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,8 +53,7 @@ class GossipContextTest {
             .collect(Collectors.toSet());
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Ticker.class)
     static class Application {
 

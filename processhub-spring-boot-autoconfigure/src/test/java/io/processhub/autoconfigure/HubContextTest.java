@@ -18,6 +18,7 @@ import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
 import io.processhub.HubProcess;
 import io.processhub.MemberId;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.RestartPolicy;
@@ -27,8 +28,6 @@ import io.processhub.StopResult;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -162,8 +161,7 @@ class HubContextTest {
         return this.applications.start(Application.class, properties);
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ Ticker.class, Failing.class, Events.class })
     static class Application {
 

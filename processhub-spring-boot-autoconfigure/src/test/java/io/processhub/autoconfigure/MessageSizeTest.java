@@ -9,14 +9,14 @@ import io.processhub.ChildError;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +33,9 @@ class MessageSizeTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterTestKit.of(Application.class).properties("processhub.max-message-size=2KB").start(2);
+        cluster = ClusterTestKit.of(Application.class)
+            .properties("spring.main.web-application-type=none", "processhub.max-message-size=2KB")
+            .start(2);
         cluster.hub().start(ChildSpec.of("echo", Echo.class)).join().orThrow();
         cluster.awaitRunning("echo");
     }
@@ -91,8 +93,7 @@ class MessageSizeTest {
         hub.start(ChildSpec.of("small", Named.class, new Named.Args("small"))).join().orThrow();
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ Echo.class, Named.class })
     static class Application {
 

@@ -5,12 +5,12 @@ import java.io.InputStream;
 import java.util.List;
 
 import io.processhub.ChildRecord;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
+
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -99,8 +99,7 @@ class RestartedApplicationTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Ticker.class)
     public static class Application {
 

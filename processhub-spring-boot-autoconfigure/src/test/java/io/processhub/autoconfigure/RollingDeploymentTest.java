@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
  * Two versions of an application in JVMs of their own: the second takes the place of the
  * first, one member at a time, and then the other way round.
  */
+@Tag("long")
 class RollingDeploymentTest {
 
     private static final int CHILDREN = 200;

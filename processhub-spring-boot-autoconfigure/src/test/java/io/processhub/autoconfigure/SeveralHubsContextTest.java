@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.Scope;
@@ -23,8 +24,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 
@@ -157,8 +157,7 @@ class SeveralHubsContextTest {
             .contains(Claim.State.RUNNING));
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ SeveralHubsTogether.Feed.class, SeveralHubsTogether.Room.class })
     static class OnlyPrices {
 

@@ -6,14 +6,14 @@ import java.util.stream.Stream;
 
 import io.processhub.HookRegistry;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.SpringBootConfiguration;
+
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -113,8 +113,7 @@ class SeveralHubsFailureTest {
         assertThatException().isThrownBy(() -> application.run(arguments).close());
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Ticker.class)
     static class Application {
 

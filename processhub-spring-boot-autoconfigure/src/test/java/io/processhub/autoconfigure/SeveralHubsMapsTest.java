@@ -7,14 +7,13 @@ import java.util.stream.Stream;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildSpec;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -72,15 +71,13 @@ class SeveralHubsMapsTest {
         assertThat(running(hub(application, "games"))).containsExactly("g");
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ SeveralHubsTogether.Feed.class, SeveralHubsTogether.Room.class, Applications.Database.class })
     static class WithDatabase {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ SeveralHubsTogether.Feed.class, SeveralHubsTogether.Room.class })
     static class WithConfig {
 

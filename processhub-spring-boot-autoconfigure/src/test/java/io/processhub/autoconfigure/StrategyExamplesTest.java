@@ -18,13 +18,13 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubProcess;
 import io.processhub.MemberId;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
@@ -103,8 +103,7 @@ class StrategyExamplesTest {
             .toList();
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ TenantsTogether.class, StandbysBySize.class, QuietHours.class, SpreadBySize.class, TwoThirds.class,
             Idle.class })
     static class Application {

@@ -21,7 +21,8 @@ public final class TestJvm {
     public static Process start(Class<?> main, List<String> options, List<Path> classPath, Path log,
             List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m",
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms256m",
+                        "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
                         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                         // members that differ in this do not meet
                         "-Dhazelcast.partition.count=" + Integer.getInteger("hazelcast.partition.count", 271)));

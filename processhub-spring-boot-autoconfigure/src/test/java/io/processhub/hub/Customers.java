@@ -32,7 +32,7 @@ final class Customers {
 
     /** Longer where several clusters share a small machine. */
     static final Duration BETWEEN_CALLS = Duration
-        .ofMillis(Integer.getInteger("processhub.millis-between-calls", LongRun.size(200, 50)));
+        .ofMillis(Integer.getInteger("processhub.millis-between-calls", LongRun.size(500, 50)));
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 

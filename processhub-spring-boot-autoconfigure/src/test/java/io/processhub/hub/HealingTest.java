@@ -15,6 +15,7 @@ import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.LongRun;
 import io.processhub.NoQuorumException;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -31,7 +32,7 @@ import static org.awaitility.Awaitility.await;
 /** Hubs whose network is cut and healed, on Hazelcast's own simulated network. */
 class HealingTest {
 
-    private static final int CHILDREN = 300;
+    private static final int CHILDREN = LongRun.size(100, 300);
 
     private static final Duration SOON = Duration.ofSeconds(60);
 

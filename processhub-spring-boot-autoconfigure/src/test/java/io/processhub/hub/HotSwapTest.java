@@ -74,7 +74,7 @@ class HotSwapTest {
 
     @Test
     void allCountOnWithoutAGapThroughAJoinALeaveAndTheReplacementOfAll() throws Exception {
-        int children = LongRun.size(1000, 10_000);
+        int children = LongRun.size(300, 10_000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofSeconds(1);
             List<TestMember> members = start(hubs, 3, children, interval);
@@ -99,14 +99,14 @@ class HotSwapTest {
 
     @Test
     void twoOfThreeLeaveAtTheSameMomentAndTheThirdGoesOnWithEverything() throws Exception {
-        int children = 1000;
+        int children = LongRun.size(300, 1000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofMillis(200);
             List<TestMember> members = start(hubs, 3, children, interval);
             long begin = System.nanoTime();
             CompletableFuture.allOf(members.get(1).template.drain(), members.get(2).template.drain())
                 .get(120, TimeUnit.SECONDS);
-            System.out.printf("two of three members with 1,000 children drained in %d ms%n",
+            System.out.printf("two of three members with %d children drained in %d ms%n", children,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis());
             await().atMost(LONG).until(() -> members.getFirst().workers.running().size() == children);
             print("two drained at once", this.witness.pauses());
@@ -116,7 +116,7 @@ class HotSwapTest {
 
     @Test
     void aMemberLeavesWithHalfOfTheChildrenAndAllTheirStates() throws Exception {
-        int children = LongRun.size(2000, 20_000);
+        int children = LongRun.size(1000, 20_000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             List<TestMember> members = start(hubs, 2, children, Duration.ofSeconds(5));
             int leaving = members.getLast().workers.running().size();

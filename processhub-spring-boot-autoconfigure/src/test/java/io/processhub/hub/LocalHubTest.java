@@ -330,7 +330,7 @@ class LocalHubTest {
     /** How long that takes is measured by benchmarks/run growth. */
     @Test
     void manyThousandChildrenStartInOneCallAndEveryMemberKnowsWhereTheyRun() throws Exception {
-        int children = LongRun.size(10_000, 100_000);
+        int children = LongRun.size(3000, 100_000);
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
             hubs.join();

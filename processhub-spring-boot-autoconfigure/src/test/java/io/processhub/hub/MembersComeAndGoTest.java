@@ -17,6 +17,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,9 +27,10 @@ import static org.awaitility.Awaitility.await;
  * Six members become up to twelve, and fewer again, under each partition-tolerance
  * strategy. On Hazelcast's simulated network, which is quick to make so many.
  */
+@Tag("long")
 class MembersComeAndGoTest {
 
-    private static final int CHILDREN = LongRun.size(200, 1000);
+    private static final int CHILDREN = LongRun.size(60, 1000);
 
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.LongRun;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.TestJvm;
 import io.processhub.partition.MajorityQuorum;
@@ -27,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("long")
 class PausedJvmTest {
 
-    private static final int TIMES = 100;
+    private static final int TIMES = LongRun.size(3, 100);
 
     private static final int CHILDREN = 300;
 

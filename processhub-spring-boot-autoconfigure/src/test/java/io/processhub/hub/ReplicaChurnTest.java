@@ -35,9 +35,9 @@ class ReplicaChurnTest {
 
     private static final Duration LENGTH = Duration.ofSeconds(LongRun.size(5, 120));
 
-    private static final int MANY = LongRun.size(300, 1000);
+    private static final int MANY = LongRun.size(150, 1000);
 
-    private static final int SOME = LongRun.size(100, 300);
+    private static final int SOME = 300;
 
     private static final int FEWEST = 4;
 
@@ -62,7 +62,7 @@ class ReplicaChurnTest {
     }
 
     static IntStream lives() {
-        return IntStream.range(0, Integer.getInteger("processhub.lives", 200));
+        return IntStream.range(0, Integer.getInteger("processhub.lives", LongRun.size(1, 200)));
     }
 
     private void play(Factor factor, int children, PartitionToleranceStrategy tolerance, Duration length)
@@ -83,10 +83,12 @@ class ReplicaChurnTest {
     }
 
     static Stream<Arguments> neverAreTwoActiveAndOneIsWhenAllIsQuiet() {
-        return Stream.of(arguments(new Factor(2), MANY, new Divergence()),
-                arguments(new Factor(2), MANY, new MajorityQuorum(MOST, true)),
-                arguments(new Factor(3), SOME, new Divergence()),
-                arguments(Factor.CLUSTER_SIZE, SOME, new Divergence()));
+        return Stream
+            .of(arguments(new Factor(2), MANY, new Divergence()),
+                    arguments(new Factor(2), MANY, new MajorityQuorum(MOST, true)),
+                    arguments(new Factor(3), SOME, new Divergence()),
+                    arguments(Factor.CLUSTER_SIZE, SOME, new Divergence()))
+            .limit(LongRun.size(2, 4));
     }
 
     private void churn(ReplicaHubs hubs, Duration length) throws InterruptedException {

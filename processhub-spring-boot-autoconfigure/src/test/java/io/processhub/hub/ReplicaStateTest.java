@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.LongRun;
 import io.processhub.MigrationStrategy;
 import io.processhub.hub.TestHubs.TestMember;
 import io.processhub.migration.ColdSwap;
@@ -35,7 +36,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  */
 class ReplicaStateTest {
 
-    private static final int CHILDREN = 300;
+    private static final int CHILDREN = LongRun.size(100, 300);
 
     private static final Duration LONG = Duration.ofSeconds(60);
 

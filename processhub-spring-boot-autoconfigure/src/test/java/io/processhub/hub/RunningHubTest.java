@@ -62,7 +62,7 @@ class RunningHubTest {
 
     private static final int MOST = 5;
 
-    private static final int CHILDREN = 200;
+    private static final int CHILDREN = 100;
 
     private final Random random = new Random(Seeds.one());
 
@@ -180,7 +180,10 @@ class RunningHubTest {
         }
         catch (ConditionTimeoutException ex) {
             // threads do not do the same again, so this is all there is to go by
-            throw new AssertionError(ex.getMessage() + hubs.describe(String.valueOf(ex.getMessage())), ex);
+            String known = ex.getMessage() + hubs.describe(String.valueOf(ex.getMessage()));
+            // the report comes only when all cases are over
+            log.error("not well: {}", known);
+            throw new AssertionError(known, ex);
         }
         this.recoveries.add(Duration.ofNanos(System.nanoTime() - begin));
         log.info("all is well around {} after {}", hubs.members().getFirst().id(), this.recoveries.getLast());

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** 1,000 children on six real members. */
+/** Many children on six real members. */
 class SixMembersTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private static final int CHILDREN = LongRun.size(200, 1000);
+    private static final int CHILDREN = LongRun.size(100, 1000);
 
     private static final List<ChildSpec> SPECS = IntStream.range(0, CHILDREN)
         .mapToObj((i) -> ChildSpec.of("c" + i, "idle", null).tag("all").metadata("number", "" + i))

@@ -26,8 +26,10 @@ import io.processhub.autoconfigure.TestCluster;
 import io.processhub.hazelcast.HazelcastConfigs;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -62,7 +64,7 @@ class HubMetersTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(200)).untilAsserted(assertion);
+        await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
     }
 
     private ProcessHubTemplate hub() {
@@ -276,6 +278,7 @@ class HubMetersTest {
         });
     }
 
+    @Tag("long")
     @Test
     void whatRanOnBothSidesOfASplitIsCountedAsAConflictAndRepairsAreCounted() {
         start("processhub.synchronization.pubsub.sync-interval=1s");

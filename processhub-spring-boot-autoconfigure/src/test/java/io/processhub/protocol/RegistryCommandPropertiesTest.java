@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.LongRun;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class RegistryCommandPropertiesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private static final int CASES = 20_000;
+    private static final int CASES = LongRun.size(5000, 20_000);
 
     @Test
     void everyCommandIsAboutItsChild() {

@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 
+import io.processhub.LongRun;
 import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.registry.Epidemic.Course;
@@ -25,7 +27,7 @@ class GossipConvergenceTest {
 
     private static final Path DOCUMENT = Path.of("..", "docs", "gossip.md");
 
-    private static final int[] SIZES = { 10, 100, 1000 };
+    private static final int[] SIZES = Arrays.copyOf(new int[] { 10, 100, 1000 }, LongRun.size(2, 3));
 
     private static final int LIVES = 200;
 
@@ -112,7 +114,7 @@ class GossipConvergenceTest {
     @Test
     void ifEachMemberPassedItOnButOnceSomebodyWouldMostlyBeMissed() {
         Epidemic epidemic = new Epidemic(1000, new OneRound(new Gossip()));
-        assertThat(LongStream.range(0, LIVES).mapToObj((seed) -> epidemic.play(seed, 0)))
+        assertThat(LongStream.range(0, LongRun.size(10, LIVES)).mapToObj((seed) -> epidemic.play(seed, 0)))
             .allSatisfy((course) -> assertThat(course.reached()).isLessThan(1000));
     }
 

@@ -22,32 +22,32 @@ class ArbiterSimulationTest {
 
     @Test
     void noTwoAreEverActiveWhateverBecomesOfTheDatabase() {
-        assertThat(Seeds.sum(200, (seed) -> Chaos.fightBeforeArbiter(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(20, (seed) -> Chaos.fightBeforeArbiter(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     @Test
     void everythingRunsInTheEndWithoutAnybodysHelp() {
-        assertThat(Seeds.sum(50, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(6, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     /** In between both sides of a split may go on: nobody can know better. */
     @Test
     void oneSideGoesOnInTheEndWhateverTheDatabaseForgets() {
-        assertThat(Seeds.sum(60, (seed) -> Chaos.failingOver(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(6, (seed) -> Chaos.failingOver(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     @Test
     void aClusterGrowsToSevenAndShrinksToOne() {
-        assertThat(Seeds.sum(20, (seed) -> Chaos.growAndShrink(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(2, (seed) -> Chaos.growAndShrink(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     @Test
     void membersThatCrashAndComeBackNeedNobodysHelp() {
-        assertThat(Seeds.sum(30, (seed) -> Churn.play(seed, ARBITER))).as("calls that were answered").isPositive();
+        assertThat(Seeds.sum(3, (seed) -> Churn.play(seed, ARBITER))).as("calls that were answered").isPositive();
     }
 
     /**

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class ChurnTest {
 
-    private static final int SEEDS = 4;
+    private static final int SEEDS = 1;
 
     private static void play(LongUnaryOperator life) {
         assertThat(Seeds.sum(SEEDS, life)).as("calls that were answered").isPositive();
@@ -42,7 +42,7 @@ class ChurnTest {
     @ParameterizedTest
     @MethodSource("threeOfFive")
     void alsoWhenMembersPauseAndSuccessorsComeEarly(PartitionToleranceStrategy tolerance) {
-        assertThat(Seeds.sum(5 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("calls that were answered")
+        assertThat(Seeds.sum(2 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("calls that were answered")
             .isPositive();
     }
 

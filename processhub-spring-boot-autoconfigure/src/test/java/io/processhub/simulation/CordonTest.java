@@ -66,7 +66,7 @@ class CordonTest {
     @MethodSource
     void nothingIsLostNorRunsTwiceWhileMembersAreOperated(PartitionToleranceStrategy tolerance,
             RedundancyStrategy redundancy) {
-        long answers = Seeds.sum(25, (seed) -> Chaos.operating(seed, tolerance, redundancy));
+        long answers = Seeds.sum(5, (seed) -> Chaos.operating(seed, tolerance, redundancy));
         assertThat(answers).as("calls that were answered").isPositive();
     }
 

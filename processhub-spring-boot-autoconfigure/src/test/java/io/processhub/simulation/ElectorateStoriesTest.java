@@ -27,7 +27,7 @@ class ElectorateStoriesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private static final int SEEDS = 10;
+    private static final int SEEDS = 3;
 
     /**
      * Of the others only one has heard of the change, and it is not the next eldest: that

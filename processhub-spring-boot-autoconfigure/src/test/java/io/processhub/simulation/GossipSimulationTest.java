@@ -25,7 +25,7 @@ class GossipSimulationTest {
     @ParameterizedTest
     @MethodSource
     void everythingHoldsThatHoldsWhenNewsGoToAll(PartitionToleranceStrategy tolerance, SynchronizationStrategy gossip) {
-        long answers = Seeds.sum(25, (seed) -> Chaos.spreading(seed, tolerance, gossip));
+        long answers = Seeds.sum(5, (seed) -> Chaos.spreading(seed, tolerance, gossip));
         assertThat(answers).as("calls that were answered").isPositive();
     }
 

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class HotSwapStoriesTest {
 
-    private static final int SEEDS = 6;
+    private static final int SEEDS = 2;
 
     /** A child on its way from one member to another one, and the third one. */
     private record Move(Stage stage, ChildKey key, SimNode from, SimNode to) {

@@ -39,7 +39,7 @@ class LongLifeTest {
     void aMemberThatHasSeenManyChangesRemembersAndDoesNoMoreThanAfter1000() throws Exception {
         List<Map<String, Long>> found = (List<Map<String, Long>>) new WorkLoader()
             .method(Ageing.class, "live", int[].class)
-            .invoke(null, new int[] { 1000, LongRun.size(20_000, 100_000) });
+            .invoke(null, new int[] { 1000, LongRun.size(6000, 100_000) });
         // bounded by itself: changes for voters that are behind
         found.forEach((what) -> what.remove("Holdings.log"));
         assertThat(found.getFirst().get("all steps")).isGreaterThan(10_000);

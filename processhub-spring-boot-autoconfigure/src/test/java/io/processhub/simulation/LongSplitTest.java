@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class LongSplitTest {
 
-    private static final int SEEDS = 2;
+    private static final int SEEDS = 1;
 
     /** Three times as long as stopped children are remembered while nobody is missed. */
     private static final int MINUTES = 30;

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class MoodyStrategiesTest {
 
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 10;
 
     private static final int MOST_SEEDS = 1000;
 

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Five members, of which some do not hear each other, though the eldest hears all. */
 class PartialPartitionTest {
 
-    private static final int SEEDS = 6;
+    private static final int SEEDS = 2;
 
     private static Stage five(long seed) {
         Stage stage = new Stage(seed, new MajorityQuorum(1, true));

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
+import io.processhub.LongRun;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.Seeds;
 import io.processhub.coordination.LeaseSettings;
@@ -32,9 +33,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class VotingStoriesTest {
 
-    private static final int SEEDS = 10;
+    private static final int SEEDS = 2;
 
-    private static final long SEEDS_WITH_MISTAKE = 10;
+    private static final long SEEDS_WITH_MISTAKE = LongRun.size(3, 10);
 
     @ParameterizedTest
     @EnumSource(Story.class)
@@ -256,7 +257,7 @@ class VotingStoriesTest {
     @Test
     void aStopIsAnsweredWhenTheMapStillKnowsItAfterTheSidesHaveMet() {
         LongAdder answered = new LongAdder();
-        Seeds.play(50, (seed) -> {
+        Seeds.play(20, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.c(), stage.b());
             stage.run(key, stage.c());

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 
 import io.processhub.autoconfigure.TestJvm;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -61,6 +63,7 @@ class NeighboursTest {
             .filter((line) -> !line.contains("Classpath misconfiguration"));
     }
 
+    @Tag("long")
     @Test
     void onlyTheSameApplicationMeetsAndNobodyIsAlarmed() throws IOException {
         try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress())) {

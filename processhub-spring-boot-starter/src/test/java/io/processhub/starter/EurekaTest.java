@@ -19,7 +19,9 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -36,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Applications that know nothing of each other but a Eureka server. */
+@Tag("long")
 class EurekaTest {
 
     private static final int MEMBERS = 3;

@@ -24,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Clusters of separate JVMs whose members are killed, stopped and joined by others while
  * their monitors are watched.
  */
+@Tag("long")
 class ClusterIT {
 
     private static final int EXIT_BY_SIGTERM = 128 + 15;
@@ -63,7 +64,6 @@ class ClusterIT {
         assertThat(join.moved().size() * 100 / join.after().size()).isBetween(least, most);
     }
 
-    @Tag("long")
     @Test
     void noMonitorIsLostWhenTwoOfFourAreKilledAtOnceAndThenAllButOne() throws Exception {
         try (Scenario scenario = new Scenario("double", "400 monitors on four JVMs, two killed at the same moment")) {

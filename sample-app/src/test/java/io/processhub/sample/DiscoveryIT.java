@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.processhub.sample.SampleCluster.Node;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.sample.Patience.await;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * its configuration, and find each other by nothing but Spring Cloud's simple
  * {@code DiscoveryClient}.
  */
+@Tag("long")
 class DiscoveryIT {
 
     private static final int MEMBERS = 3;

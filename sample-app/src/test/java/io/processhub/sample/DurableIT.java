@@ -17,6 +17,7 @@ import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -24,6 +25,7 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Clusters whose JVMs are all killed at the same moment, and started again. */
+@Tag("long")
 class DurableIT {
 
     private static final Pattern CALLS = Pattern.compile("\"calls\":(\\d+)");
@@ -59,7 +61,6 @@ class DurableIT {
         }
     }
 
-    @Tag("long")
     @Test
     void whatMonitorsKeptInADatabaseOutlivesAKillOfAllMembers(@TempDir Path directory) throws Exception {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
@@ -115,7 +116,6 @@ class DurableIT {
         }
     }
 
-    @Tag("long")
     @Test
     void withoutADatabaseOnlyMonitorsOfTheConfigurationStartAgain() throws Exception {
         try (Scenario scenario = new Scenario("forgetful", "20 monitors that nobody keeps",

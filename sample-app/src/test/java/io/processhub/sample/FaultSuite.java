@@ -117,8 +117,7 @@ final class FaultSuite {
                     .brief(),
                 Fault.of("3|2, the eldest with the two, dropping", split(Refusal.DROP, List.of(2, 3, 4), List.of(0, 1)))
                     .takenOverWithin(ELDEST_LOST)
-                    .split()
-                    .brief(),
+                    .split(),
                 Fault.of("4|1, dropping", split(Refusal.DROP, four, List.of(4))).split(),
                 Fault.of("4|1, rejecting", split(Refusal.REJECT, four, List.of(4))).split(),
                 Fault

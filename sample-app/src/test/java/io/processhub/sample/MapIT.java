@@ -14,6 +14,7 @@ import io.processhub.sample.SampleCluster.Node;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.sample.Patience.await;
@@ -90,6 +91,7 @@ class MapIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aMemberIsDrainedAfterAQuestion() throws Exception {
         try (SampleCluster cluster = new SampleCluster("drained-map")) {
@@ -239,6 +241,7 @@ class MapIT {
             .allSatisfy((request) -> assertThat(request.getAuthority()).isEqualTo(host));
     }
 
+    @Tag("long")
     @Test
     void manyAreCountedARefusalIsShownAndALostConnectionComesBack() throws Exception {
         int port = FreePorts.first(1);

@@ -21,6 +21,7 @@ import io.processhub.sample.SampleCluster.Node;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static io.processhub.sample.Patience.await;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Three separate JVMs under each of the quorum strategies, of which some are frozen,
  * killed or stopped.
  */
+@Tag("long")
 class QuorumIT {
 
     private static final String PREFIX = "--processhub.partition-tolerance.";
@@ -45,7 +47,6 @@ class QuorumIT {
 
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
-    @Tag("long")
     @Test
     void afterALongFreezeOldChildrenDoNotCallAndTheirWritesAreRefused() throws Exception {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists");
@@ -100,7 +101,6 @@ class QuorumIT {
             .collect(Collectors.toMap(Target.Call::child, Target.Call::epoch, Math::max));
     }
 
-    @Tag("long")
     @Test
     void staticQuorumALoneMemberRefusesAndGoesOnWhenTheOthersDo() throws Exception {
         try (Target target = new Target();
@@ -123,7 +123,6 @@ class QuorumIT {
         }
     }
 
-    @Tag("long")
     @Test
     void dynamicQuorumWhoLeavesInOrderDoesNotCountAndWhoIsKilledDoes() throws Exception {
         try (Target target = new Target();

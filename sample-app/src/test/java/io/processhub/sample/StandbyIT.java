@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.processhub.sample.SampleCluster.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -15,6 +16,7 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three separate JVMs whose monitors have a warm standby. */
+@Tag("long")
 class StandbyIT {
 
     private static final int MONITORS = 300;

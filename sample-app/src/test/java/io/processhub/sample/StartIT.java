@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
@@ -43,6 +44,7 @@ class StartIT {
     }
 
     /** Each has a port of its own instead of an address. */
+    @Tag("long")
     @Test
     void withTheSettingsOfTheComposeFileThreeMembersAreAQuorum() throws IOException {
         int port = FreePorts.first(3);
@@ -69,6 +71,7 @@ class StartIT {
         }
     }
 
+    @Tag("long")
     @Test
     void occupiedClusterPortEndsTheStartWithAReport() throws Exception {
         try (ServerSocket occupied = new ServerSocket(FreePorts.first(1), 1, InetAddress.getLoopbackAddress())) {
@@ -79,6 +82,7 @@ class StartIT {
         }
     }
 
+    @Tag("long")
     @Test
     void unknownStrategyEndsTheStartWithAReportThatKnowsTheFileAndABetterName() throws Exception {
         Path file = Files.writeString(Path.of("target", "misspelt.yml").toAbsolutePath(), """

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Separate JVMs that are killed, stopped and frozen: what monitors know outlives them.
  */
+@Tag("long")
 class StateIT {
 
     private static final int MONITORS = 40;
@@ -45,7 +46,6 @@ class StateIT {
         }
     }
 
-    @Tag("long")
     @Test
     void whatMonitorsFoundGoesAlongWhenTheirMembersLeaveAndJoin() throws Exception {
         try (Target target = new Target();
@@ -65,7 +65,6 @@ class StateIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aMemberThatWasReplacedWhileItWasFrozenCannotBringBackWhatItKnew() throws Exception {
         try (Target target = new Target();
@@ -91,7 +90,6 @@ class StateIT {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
     void aKillInTheMiddleOfAJoinCostsNeitherMonitorsNorWhatTheyKept(boolean newcomerDies) throws Exception {

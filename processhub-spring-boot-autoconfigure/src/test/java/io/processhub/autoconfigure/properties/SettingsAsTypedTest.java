@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.runtime.HubStartException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -84,6 +86,7 @@ class SettingsAsTypedTest {
         assertThat(bind().cluster().join().kubernetes()).hasSize(3);
     }
 
+    @Tag("long")
     @Test
     void everySettingIsMissedInEveryOtherGroup() {
         List<ConfigurationPropertyName> settings = SettingPlaces.all();

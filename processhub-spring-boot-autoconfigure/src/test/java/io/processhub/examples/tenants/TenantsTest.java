@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ChildSource;
+import io.processhub.LongRun;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.durability.Postgres;
@@ -32,8 +34,12 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Ten thousand tenants in a table, each with a child of its own. */
+/** Many tenants in a table, each with a child of its own. */
 class TenantsTest {
+
+    private static final int TENANTS = LongRun.size(1000, 10_000);
+
+    private static final int CHANGED = TENANTS / 20;
 
     private static final Queue<ProcessHubEvent.SourceDoubted> DOUBTS = new ConcurrentLinkedQueue<>();
 
@@ -42,7 +48,9 @@ class TenantsTest {
         try (Postgres postgres = Postgres.startOrSkip()) {
             JdbcClient table = JdbcClient.create(postgres.database());
             table.sql("create table tenant (id varchar(40) primary key, plan varchar(20) not null)").update();
-            table.sql("insert into tenant select 'tenant-' || n, 'small' from generate_series(1, 10000) n").update();
+            table.sql("insert into tenant select 'tenant-' || n, 'small' from generate_series(1, ?) n")
+                .param(TENANTS)
+                .update();
             try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
                 .properties("spring.main.web-application-type=none", "tenants.database=" + postgres.url(),
                         "processhub.sources.interval=2s")
@@ -57,14 +65,18 @@ class TenantsTest {
 
     private static void changeWhileMembersComeAndGo(ClusterTestKit cluster, JdbcClient table) {
         cluster.join();
-        table.sql("delete from tenant where id in (select id from tenant limit 500)").update();
+        table.sql("delete from tenant where id in (select id from tenant limit ?)").param(CHANGED).update();
         cluster.leave(cluster.members().getFirst());
-        table.sql("update tenant set plan = 'large' where id in (select id from tenant limit 500)").update();
+        table.sql("update tenant set plan = 'large' where id in (select id from tenant limit ?)")
+            .param(CHANGED)
+            .update();
         cluster.kill(cluster.members().getLast());
-        table.sql("insert into tenant select 'new-' || n, 'small' from generate_series(1, 500) n").update();
+        table.sql("insert into tenant select 'new-' || n, 'small' from generate_series(1, ?) n")
+            .param(CHANGED)
+            .update();
         awaitTable(table);
-        assertThat(TenantFeed.RUNNING).hasSize(10_000).containsValue("large");
-        assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(10_000);
+        assertThat(TenantFeed.RUNNING).hasSize(TENANTS).containsValue("large");
+        assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(TENANTS);
     }
 
     private static void failEmptyAndLinger(ProcessHubTemplate hub, Postgres postgres, JdbcClient table) {
@@ -72,7 +84,7 @@ class TenantsTest {
         table.sql("alter table tenant rename to hidden").update();
         awaitDoubt((doubt) -> doubt.reason().startsWith("it failed"));
         table.sql("create table tenant (like hidden)").update();
-        awaitDoubt((doubt) -> doubt.missing() == 10_000 && doubt.reason().startsWith("it names 0 of"));
+        awaitDoubt((doubt) -> doubt.missing() == TENANTS && doubt.reason().startsWith("it names 0 of"));
         table.sql("drop table tenant").update();
         table.sql("alter table hidden rename to tenant").update();
         SingleConnectionDataSource own = new SingleConnectionDataSource(postgres.url(), true);
@@ -89,10 +101,10 @@ class TenantsTest {
         assertThat(TenantFeed.RUNNING).isEqualTo(before);
         transaction.sql("commit").update();
         own.destroy();
-        awaitDoubt((doubt) -> doubt.missing() == 500 && doubt.reason().startsWith("its answer took"));
+        awaitDoubt((doubt) -> doubt.missing() == CHANGED && doubt.reason().startsWith("its answer took"));
         awaitTable(table);
         hub.refresh();
-        assertThat(TenantFeed.RUNNING).hasSize(9_500);
+        assertThat(TenantFeed.RUNNING).hasSize(TENANTS - CHANGED);
     }
 
     @Test
@@ -120,8 +132,7 @@ class TenantsTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> TenantFeed.RUNNING.equals(wanted));
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import({ TenantFeed.class, JdbcTenants.class })
     static class Application {
 
