@@ -56,7 +56,9 @@ final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, M
     @Override
     public synchronized Object receive(String message) {
         ChildContext<?> child = this.context.join();
-        this.counts.mayGoOn(this.place, child);
+        if (this.counts.mayGoOn(this.place, child)) {
+            this.counts.countsOn(this.place, child, this.count);
+        }
         this.count++;
         child.checkpoint(this.count);
         return this.count;

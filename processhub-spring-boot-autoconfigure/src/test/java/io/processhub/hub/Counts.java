@@ -20,7 +20,8 @@ import io.processhub.runtime.StoredState;
 /**
  * What the children of type {@link Counter} have done on all members: under which epochs
  * they were active, and up to where their counts are kept. Keeps what must not be: one
- * that is active when a later claim has been.
+ * that is active when a later claim has been, and one that counts on from less than was
+ * kept. No id may be given to two children.
  */
 final class Counts {
 
@@ -33,12 +34,16 @@ final class Counts {
 
     private final List<String> violations = new ArrayList<>();
 
+    private int comparisons;
+
+    private boolean doubting;
+
     /** The latest epoch under which a child was seen active, and when it was first. */
     private record Acting(long epoch, long since) {
     }
 
-    /** The newest count that is in the store, of the child that this call started. */
-    private record Kept(long startId, long count) {
+    /** The newest count that is in the store, and under which epoch it got there. */
+    private record Kept(long epoch, long count) {
     }
 
     /**
@@ -70,6 +75,27 @@ final class Counts {
             this.violations.add(child.key() + " is active on " + child.member() + " under epoch " + epoch + ", "
                     + (asked - latest.since()) / 1_000_000 + " ms after epoch " + latest.epoch() + " was");
         }
+    }
+
+    /**
+     * A child is about to count on. What it has lost shows only now: each call makes up
+     * for some of it.
+     */
+    synchronized void countsOn(Object place, ChildContext<?> child, long count) {
+        Kept newest = this.kept.get(child.key());
+        if (newest == null || newest.epoch() > child.epoch() || this.dead.contains(place)) {
+            return;
+        }
+        this.comparisons += (newest.epoch() < child.epoch()) ? 1 : 0;
+        if (count < newest.count()) {
+            this.violations.add(child.key() + " counts on from " + count + " on " + child.member() + " under epoch "
+                    + child.epoch() + ", though " + newest.count() + " was kept under epoch " + newest.epoch());
+        }
+    }
+
+    /** How often a count was compared with one that was kept under an earlier epoch. */
+    synchronized int comparisons() {
+        return this.comparisons;
     }
 
     /** What runs there acts no more, as if its process had been killed. */
@@ -105,21 +131,21 @@ final class Counts {
     }
 
     private synchronized void keep(StateClaim claim, long count) {
-        Kept before = this.kept.get(claim.key());
-        if (before == null || before.startId() != claim.startId() || before.count() < count) {
-            this.kept.put(claim.key(), new Kept(claim.startId(), count));
+        if (!this.doubting) {
+            this.kept.merge(claim.key(), new Kept(claim.epoch(), count),
+                    (before, now) -> (before.count() > now.count()) ? before : now);
         }
     }
 
-    /** From where a child has to count on, 0 if nothing is kept of it. */
-    synchronized long kept(ChildKey key, long startId) {
-        Kept newest = this.kept.get(key);
-        return (newest != null && newest.startId() == startId) ? newest.count() : 0;
-    }
-
-    /** States may have been lost with members that died together. */
-    synchronized void forgetKept() {
-        this.kept.clear();
+    /**
+     * While a member dies whose states have no backups yet, nothing counts as kept: not
+     * what was, nor what it takes in its last moment.
+     */
+    synchronized void doubt(boolean doubting) {
+        this.doubting = doubting;
+        if (doubting) {
+            this.kept.clear();
+        }
     }
 
     synchronized List<String> violations() {

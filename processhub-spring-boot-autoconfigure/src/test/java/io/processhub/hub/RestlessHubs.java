@@ -147,12 +147,11 @@ final class RestlessHubs implements AutoCloseable {
     /** Ends a member as a crash would: nobody is told. */
     void kill(RestlessMember member) {
         this.members.remove(member);
-        if (!HazelcastBackups.areComplete(member.instance)) {
-            this.counts.forgetKept();
-        }
+        this.counts.doubt(!HazelcastBackups.areComplete(member.instance));
         this.counts.kill(member);
         this.portsOfKilled.add(member.instance.getCluster().getLocalMember().getAddress().getPort());
         member.instance.getLifecycleService().terminate();
+        this.counts.doubt(false);
         // what is left of it must not pile up in a long run
         Thread.startVirtualThread(() -> stop(member, Duration.ofMillis(1)));
     }

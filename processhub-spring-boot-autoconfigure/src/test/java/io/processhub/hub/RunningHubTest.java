@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,7 @@ class RunningHubTest {
     private static final Logger log = LoggerFactory.getLogger(RunningHubTest.class);
 
     private static final Duration UNREST = Duration
-        .ofSeconds(Long.getLong("processhub.unrest-seconds", LongRun.size(5, 300)));
+        .ofSeconds(Long.getLong("processhub.unrest-seconds", LongRun.size(10, 300)));
 
     /** Time between two looks at what must hold when all is quiet. */
     private static final Duration STRETCH = Duration.ofSeconds(5);
@@ -93,9 +94,11 @@ class RunningHubTest {
             }
             assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
             this.recoveries.sort(null);
-            System.out.printf("Figures of %s, %s: %s, %d answers, %d looks, well after %d ms (median), %d ms at most%n",
-                    tolerance, redundancy, this.events, this.customers.answers(), this.recoveries.size(),
-                    this.recoveries.get(this.recoveries.size() / 2).toMillis(), this.recoveries.getLast().toMillis());
+            System.out.printf(
+                    "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most%n",
+                    tolerance, redundancy, this.events, this.customers.answers(), hubs.counts().comparisons(),
+                    this.recoveries.size(), this.recoveries.get(this.recoveries.size() / 2).toMillis(),
+                    this.recoveries.getLast().toMillis());
         }
     }
 
@@ -146,14 +149,19 @@ class RunningHubTest {
 
     private void act(RestlessHubs hubs) throws InterruptedException {
         this.open.add(this.customers.startAndStop(any(hubs).template, this.random, 3));
-        int what = this.random.nextInt(6);
-        if (what < 4) {
-            pause(note("pause", any(hubs)), 1 + this.random.nextInt(2));
+        if (this.random.nextInt(6) < 4) {
+            RestlessMember member = note("pause", any(hubs));
+            CompletableFuture<Void> over = pause(member, pauseMillis());
+            int again = this.random.nextBoolean() ? pauseMillis() : 0;
+            // once more, as soon as it has taken breath
+            Executor soon = (task) -> this.clock.schedule(task, 40, TimeUnit.MILLISECONDS);
+            this.open.add((again > 0) ? over.thenComposeAsync((none) -> pause(member, again), soon) : over);
         }
         else if (hubs.members().size() <= FEWEST) {
             note("join", hubs.join());
         }
-        else if (what == 4) {
+        // in turns, so that a short run has both
+        else if (this.events.getOrDefault("kill", 0) <= this.events.getOrDefault("leave", 0)) {
             hubs.kill(note("kill", any(hubs)));
         }
         else {
@@ -161,16 +169,14 @@ class RunningHubTest {
         }
     }
 
-    /** Perhaps once more, as soon as it has taken breath. */
-    private void pause(RestlessMember member, int times) {
+    private int pauseMillis() {
+        return 200 + this.random.nextInt(2000);
+    }
+
+    private CompletableFuture<Void> pause(RestlessMember member, int millis) {
         CompletableFuture<Void> over = member.holdup.begin();
-        this.clock.schedule(() -> {
-            over.complete(null);
-            if (times > 1) {
-                this.clock.schedule(() -> pause(member, times - 1), 40, TimeUnit.MILLISECONDS);
-            }
-        }, 200 + this.random.nextInt(2000), TimeUnit.MILLISECONDS);
-        this.open.add(over);
+        this.clock.schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
+        return over;
     }
 
     private void awaitWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
@@ -190,7 +196,6 @@ class RunningHubTest {
     }
 
     private void assertWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
-        assertThat(hubs.counts().violations()).isEmpty();
         List<RestlessMember> members = hubs.members();
         assertThat(TestHubs.haveAllVotes(members.stream().map((member) -> member.hub))).as("all members vote").isTrue();
         Map<ChildKey, ChildRecord> rows = new TreeMap<>();
@@ -212,12 +217,10 @@ class RunningHubTest {
         rows.keySet().forEach((key) -> odd.put(key, roles.getOrDefault(key, List.of()).stream().sorted().toList()));
         odd.values().removeIf(due::equals);
         assertThat(odd).as("replicas that are not one that is active and those that stand by").isEmpty();
-        Map<ChildKey, Long> kept = new TreeMap<>();
-        rows.forEach((key, row) -> kept.put(key, hubs.counts().kept(key, row.startId())));
         Map<String, Long> counts = this.customers.counts(any(hubs).template, known, Duration.ofSeconds(2));
         assertThat(without(known, counts.keySet())).as("children that do not answer").isEmpty();
-        kept.entrySet().removeIf((entry) -> counts.getOrDefault(entry.getKey().value(), 0L) > entry.getValue());
-        assertThat(kept).as("children that have lost the state they had kept").isEmpty();
+        // last, since a child shows a lost state when it is called
+        assertThat(hubs.counts().violations()).isEmpty();
     }
 
     private static <T> Set<T> without(Set<T> all, Set<T> some) {
