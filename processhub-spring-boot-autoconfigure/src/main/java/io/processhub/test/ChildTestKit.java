@@ -50,6 +50,8 @@ public final class ChildTestKit implements AutoCloseable {
 
     private @Nullable LoneChild running;
 
+    private boolean endAsked;
+
     private ChildTestKit(Function<ChildContext<@Nullable Object>, ? extends ChildProcess<?>> constructor,
             @Nullable Object args) {
         this.constructor = constructor;
@@ -170,6 +172,9 @@ public final class ChildTestKit implements AutoCloseable {
      * all.
      */
     public void timePasses(Duration duration) {
+        if (duration.isNegative()) {
+            throw new IllegalArgumentException("duration: " + duration + " (expected: not negative)");
+        }
         LoneChild started = running();
         boolean resting = await(CompletableFuture.supplyAsync(() -> {
             try {
@@ -238,6 +243,7 @@ public final class ChildTestKit implements AutoCloseable {
 
     /** Waits for its end; answers why it has ended. */
     public ExitReason awaitEnd() {
+        this.endAsked = true;
         return await(running().end());
     }
 
@@ -257,11 +263,15 @@ public final class ChildTestKit implements AutoCloseable {
         }
     }
 
-    /** Stops it if it runs. */
+    /**
+     * Stops it if it runs.
+     * @throws AssertionError if it has failed, and the test has not asked how it ended
+     */
     @Override
     public void close() {
-        if (this.running != null) {
-            stop();
+        boolean asked = this.endAsked;
+        if (this.running != null && stop() instanceof ExitReason.Failed failed && !asked) {
+            throw new AssertionError("the child has failed: " + failed.error() + " (if it should, say so by awaitEnd)");
         }
     }
 

@@ -170,6 +170,9 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /** The hub of the eldest member. */
     public ProcessHubTemplate hub() {
+        if (this.members.isEmpty()) {
+            throw new IllegalStateException("the cluster has no members (expected: start or join before)");
+        }
         return this.members.getFirst().hub();
     }
 
@@ -178,10 +181,18 @@ public final class ClusterTestKit implements AutoCloseable {
      * backups before.
      */
     public void kill(TestMember member) {
+        requireRunning(member);
         HazelcastInstance hazelcast = member.network().member();
         await("backups").until(() -> HazelcastBackups.areComplete(hazelcast));
         this.members.remove(member);
         end(List.of(member));
+    }
+
+    private void requireRunning(TestMember member) {
+        if (!this.members.contains(member)) {
+            throw new IllegalArgumentException(
+                    "member: " + member + " (expected: one that runs in this cluster: " + this.members + ")");
+        }
     }
 
     private static void end(List<TestMember> members) {
@@ -191,16 +202,19 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /** Ends a member in order: it hands its children over before. */
     public void leave(TestMember member) {
+        requireRunning(member);
         this.members.remove(member);
         member.context().close();
     }
 
     /**
-     * Cuts the network between these members and the others; returns when both sides have
-     * noticed.
+     * Cuts the network between these members and the others; returns when neither side
+     * sees the other. A side without a quorum stops its children within a lease after
+     * that.
      */
     public void split(TestMember... side) {
         List<TestMember> one = List.of(side);
+        one.forEach(this::requireRunning);
         List<TestMember> other = this.members.stream().filter((member) -> !one.contains(member)).toList();
         one.forEach((member) -> member.network().cut(ports(other)));
         other.forEach((member) -> member.network().cut(ports(one)));

@@ -40,6 +40,9 @@ final class CuttableNetwork
 
     private volatile @Nullable HazelcastInstance member;
 
+    /** Others ask for it also while this member ends. */
+    private volatile int port;
+
     /**
      * Network of a member that has not started.
      * @param others addresses of those that run; asked whenever somebody is looked for
@@ -73,6 +76,7 @@ final class CuttableNetwork
         }
         HazelcastInstance started = HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
                 new Context(config));
+        this.port = node(started).getThisAddress().getPort();
         this.member = started;
         node(started).getServer().addConnectionListener(this);
         return started;
@@ -96,7 +100,7 @@ final class CuttableNetwork
     }
 
     int port() {
-        return node(member()).getThisAddress().getPort();
+        return this.port;
     }
 
     String address() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 class ChildTestKitTest {
@@ -164,6 +165,27 @@ class ChildTestKitTest {
                 .allSatisfy((late) -> assertThatIllegalStateException().isThrownBy(late)
                     .withMessageStartingWith("the child has been started already"));
         }
+    }
+
+    @Test
+    void timeDoesNotGoBack() {
+        try (this.kit) {
+            this.kit.start();
+            assertThatIllegalArgumentException().isThrownBy(() -> this.kit.timePasses(Duration.ofSeconds(-1)))
+                .withMessage("duration: PT-1S (expected: not negative)");
+        }
+    }
+
+    @Test
+    void aFailureThatTheTestHasNotSeenFailsIt() {
+        ChildProcess<String> broken = (child) -> {
+            throw new IllegalStateException("no line to " + child.args());
+        };
+        ChildTestKit unseen = ChildTestKit.of(broken, "Oslo");
+        unseen.start();
+        unseen.timePasses(Duration.ofSeconds(1));
+        assertThatExceptionOfType(AssertionError.class).isThrownBy(unseen::close)
+            .withMessageContainingAll("the child has failed", "no line to Oslo");
     }
 
     interface CounterApi {

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -21,6 +22,7 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
@@ -143,6 +145,20 @@ class ClusterTestKitTest {
         assertThat(output).contains("30 of its children run nowhere now")
             .doesNotContain(" WARN ")
             .doesNotContain(" ERROR ");
+    }
+
+    @Test
+    void whoIsGoneIsNamedWhenItIsToGoAgain() {
+        try (ClusterTestKit cluster = cluster(1)) {
+            TestMember gone = cluster.members().getFirst();
+            cluster.kill(gone);
+            assertThat(List.<Consumer<TestMember>>of(cluster::kill, cluster::leave, cluster::split))
+                .allSatisfy((again) -> assertThatIllegalArgumentException().isThrownBy(() -> again.accept(gone))
+                    .withMessageStartingWith("member: " + gone + " (expected: one that runs"));
+            assertThatIllegalStateException().isThrownBy(cluster::hub)
+                .withMessageStartingWith("the cluster has no members");
+            assertThat(gone.network().port()).as("for those who still look for it").isPositive();
+        }
     }
 
     @Test
