@@ -247,6 +247,16 @@ class RegistryViewTest {
     }
 
     @Test
+    void rowsWhoseHoldersAndEpochsDifferByAsMuchHaveOtherDigests() {
+        assertThat(RegistryView.digest(List.of(heldBy(A, 2)))).isNotEqualTo(RegistryView.digest(List.of(heldBy(B, 1))));
+    }
+
+    private static ChildRecord heldBy(MemberId member, long epoch) {
+        ChildRecord row = row("k", epoch, member);
+        return new ChildRecord(row.spec(), 2, row.version(), row.claims(), row.startId(), row.removedAt());
+    }
+
+    @Test
     void aDigestTellsWhichRowsDiffer() {
         List<ChildRecord> rows = new ArrayList<>();
         IntStream.range(0, 2000).forEach((i) -> rows.add(row("k" + i, 1, A)));
