@@ -16,6 +16,8 @@
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <!-- Takes a third of the time if nothing has changed. -->
     <kotlin.compiler.incremental>true</kotlin.compiler.incremental>
+    <!-- Most tests await leases and members more than they compute. -->
+    <forkCount>5</forkCount>
   </properties>
 
   <dependencies>
@@ -363,15 +365,13 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Real members mostly wait, and random lives only compute: classes are shuffled, so that the ones fill the gaps of the
-           others. Their methods keep JUnit's order. -->
+      <!-- The same order on every machine, in which the simulation computes while the slowest tests of real members wait.
+           Methods keep JUnit's order. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>5</forkCount>
-          <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <runOrder>alphabetical</runOrder>
           <properties>
             <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
           </properties>

@@ -68,6 +68,12 @@ class ClusterSecretTest {
             .doesNotContain("sesame", "+secret:");
     }
 
+    @Test
+    void membersWithTheSameSecretMeet() {
+        assertThat(this.applications.startAll(2, Application.class, SECRET + "open sesame"))
+            .allSatisfy((member) -> assertThat(member.members()).hasSize(2));
+    }
+
     static Stream<List<String>> strangers() {
         return Stream.of(List.of(SECRET + "another one"), List.of(),
                 List.of("processhub.cluster.name=another-one", SECRET + "open sesame"));

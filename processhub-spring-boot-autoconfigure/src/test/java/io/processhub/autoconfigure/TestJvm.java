@@ -26,6 +26,9 @@ public final class TestJvm {
                         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                         // members that differ in this do not meet
                         "-Dhazelcast.partition.count=" + Integer.getInteger("hazelcast.partition.count", 271)));
+        if (System.getProperty("processhub.long") != null) {
+            command.add("-Dprocesshub.long=" + System.getProperty("processhub.long"));
+        }
         command.addAll(options);
         List<String> path = new ArrayList<>(classPath.stream().map(Path::toString).toList());
         path.add(System.getProperty("java.class.path"));
