@@ -25,6 +25,7 @@ final class Tethered {
     static String option() throws IOException {
         Path jar = Path.of("target", "members", "tether-" + ProcessHandle.current().pid() + ".jar");
         if (!Files.exists(jar)) {
+            Files.createDirectories(jar.getParent());
             write(jar);
         }
         return "-javaagent:" + jar;
