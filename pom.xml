@@ -39,8 +39,9 @@
 
     <!-- At home the sources are formatted; the profile "ci" makes it a check. -->
     <format.goal>apply</format.goal>
-    <!-- Error Prone takes two thirds of the time to compile. At home it leaves the tests alone; in the profile "ci" it does not. -->
-    <error-prone.skipped>generated-sources|src/test</error-prone.skipped>
+    <!-- Error Prone takes two thirds of the time to compile. At home it looks for errors and nullness in main sources; the
+         profile "ci" adds its warnings, and the tests. -->
+    <error-prone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(generated-sources|src/test)/.*</error-prone.scope>
     <!-- So that -DskipTests skips the tests with separate JVMs, too. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -226,7 +227,7 @@
                 - StringSplitter: that empty parts at the end are dropped is welcome
                 - MissingOverride: examples are as short as in the documents
                 - the last six are matters of taste, and the formatter has its own. -->
-              <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF -XepExcludedPaths:.*/(${error-prone.skipped})/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF ${error-prone.scope} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <!-- It runs for a minute: the second compiler would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
@@ -322,7 +323,7 @@
       </activation>
       <properties>
         <format.goal>validate</format.goal>
-        <error-prone.skipped>generated-sources</error-prone.skipped>
+        <error-prone.scope>-XepExcludedPaths:.*/generated-sources/.*</error-prone.scope>
       </properties>
     </profile>
   </profiles>

@@ -112,8 +112,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The first start of the application in a JVM takes as long as most tests together. -->
-          <forkCount>2</forkCount>
+          <!-- Some tests wait for a quorum, but the first start of the application in a JVM takes as long as most others together. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -15,6 +15,7 @@ import io.processhub.Scope;
 import io.processhub.autoconfigure.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -104,6 +105,7 @@ class MovesEndpointTest {
                 " uncordon " + source.id() + ", as asked by the application");
     }
 
+    @Tag("long")
     @Test
     void aDrainEndsThoughAChildDoesNotStopWhichIsSeenUntilItHas(CapturedOutput output) {
         WebMember leaving = this.members.get(2);
@@ -140,6 +142,7 @@ class MovesEndpointTest {
         assertThat(output).contains("the last child that did not stop has ended");
     }
 
+    @Tag("long")
     @Test
     void aDrainIsToldAsSuchAndTheListHasALimit() {
         WebMember leaving = this.members.get(2);

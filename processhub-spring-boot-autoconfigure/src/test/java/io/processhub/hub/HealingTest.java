@@ -23,6 +23,7 @@ import io.processhub.hub.TestHubs.TestMember;
 import io.processhub.partition.StaticQuorum;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +44,7 @@ class HealingTest {
         this.factory.terminateAll();
     }
 
+    @Tag("long")
     @Test
     void underDivergenceBothSidesRunEveryChildAndAfterHealingOneCopyOfEachStays() throws Exception {
         try (TestHubs hubs = new TestHubs()) {

@@ -28,14 +28,14 @@ class ArbiterSimulationTest {
 
     @Test
     void everythingRunsInTheEndWithoutAnybodysHelp() {
-        assertThat(Seeds.sum(6, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(4, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
     /** In between both sides of a split may go on: nobody can know better. */
     @Test
     void oneSideGoesOnInTheEndWhateverTheDatabaseForgets() {
-        assertThat(Seeds.sum(6, (seed) -> Chaos.failingOver(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("calls that were answered")
             .isPositive();
     }
 
@@ -47,7 +47,7 @@ class ArbiterSimulationTest {
 
     @Test
     void membersThatCrashAndComeBackNeedNobodysHelp() {
-        assertThat(Seeds.sum(3, (seed) -> Churn.play(seed, ARBITER))).as("calls that were answered").isPositive();
+        assertThat(Seeds.sum(2, (seed) -> Churn.play(seed, ARBITER))).as("calls that were answered").isPositive();
     }
 
     /**

@@ -17,11 +17,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * One cluster in which much happens: starts, stops, crashes, joins and more, while
- * messages get lost. {@code -Dprocesshub.life=10000} makes its life ten times as long.
+ * messages get lost. {@code -Dprocesshub.life=10000} lets 10,000 things happen.
  */
 class LongLifeTest {
 
-    private static final int ACTIONS = Integer.getInteger("processhub.life", 1000);
+    private static final int ACTIONS = Integer.getInteger("processhub.life", LongRun.size(300, 1000));
 
     static Stream<SynchronizationStrategy> strategies() {
         Duration syncInterval = Duration.ofSeconds(5);

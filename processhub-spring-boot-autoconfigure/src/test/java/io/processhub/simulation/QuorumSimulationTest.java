@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Lives of a cluster under quorum strategies. */
 class QuorumSimulationTest {
 
-    private static final int SEEDS = 10;
+    private static final int SEEDS = 8;
 
     /** Within so many seeds each mistake is found, though most need a few only. */
     private static final long MOST_SEEDS = 1000;

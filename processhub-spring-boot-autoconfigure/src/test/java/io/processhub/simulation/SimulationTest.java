@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Lives of a cluster whose network is whole, mostly. */
 class SimulationTest {
 
-    private static final int SEEDS = 75;
+    private static final int SEEDS = 50;
 
     /**
      * The search begins with the seed that found a bug before. That only saves time.

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
-import io.processhub.LongRun;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.Seeds;
 import io.processhub.coordination.LeaseSettings;
@@ -20,6 +19,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.VotingMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,7 +35,7 @@ class VotingStoriesTest {
 
     private static final int SEEDS = 2;
 
-    private static final long SEEDS_WITH_MISTAKE = LongRun.size(3, 10);
+    private static final long SEEDS_WITH_MISTAKE = 10;
 
     @ParameterizedTest
     @EnumSource(Story.class)
@@ -212,6 +212,7 @@ class VotingStoriesTest {
                 new DynamicQuorum(60, Duration.ofSeconds(30)));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("mistakesInStories")
     void theStoryShowsTheMistake(Mutant mutant) throws ReflectiveOperationException {

@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Applications that share a machine, each a JVM of its own, without any name. */
+@Tag("long")
 class NeighboursTest {
 
     private final int port = FreePorts.first(10);
@@ -63,7 +64,6 @@ class NeighboursTest {
             .filter((line) -> !line.contains("Classpath misconfiguration"));
     }
 
-    @Tag("long")
     @Test
     void onlyTheSameApplicationMeetsAndNobodyIsAlarmed() throws IOException {
         try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress())) {

@@ -10,6 +10,7 @@ import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
@@ -25,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tables for durable children that the application makes at its start. */
+@Tag("long")
 class DurableTablesTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

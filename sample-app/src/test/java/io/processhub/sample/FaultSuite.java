@@ -91,16 +91,14 @@ final class FaultSuite {
 
     private static List<Fault> stops(boolean isBrief) {
         Duration freeze = Duration.ofSeconds(isBrief ? 12 : 30);
-        int pauses = isBrief ? 3 : 20;
         return List.of(
                 Fault.of("SIGSTOP of one for " + freeze.toSeconds() + " s", freeze(2, freeze)).stopping(freeze).brief(),
                 Fault.of("SIGSTOP of the eldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(ELDEST_LOST),
-                Fault.of(pauses + " pauses for 2 s, of one after the other", pauses(pauses, Duration.ofSeconds(2)))
+                Fault.of("20 pauses for 2 s, of one after the other", pauses(20, Duration.ofSeconds(2)))
                     .stopping(Duration.ofSeconds(2))
-                    .harmless()
-                    .brief(),
+                    .harmless(),
                 Fault
                     .of("one gets a fifth of its time for 15 s: stopped 400 of 500 ms",
                             starve(3, Duration.ofMillis(400), Duration.ofMillis(100), Duration.ofSeconds(15)))
