@@ -45,8 +45,9 @@
     <!-- So that -DskipTests skips the tests with separate JVMs, too. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- Tests tagged so play with more processes what others show with fewer; .ci/long runs them. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Tests tagged "long" take more time or processes than each build has; .ci/long runs them. The fault suite, tagged "root",
+         changes the network of the machine; .ci/run installs what it needs, and runs it. -->
+    <excludedGroups>long,root</excludedGroups>
     <!-- Only the sample runs, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- What tests print goes to target/*-reports/*-output.txt; set to false to see it on the console. -->
@@ -323,6 +324,7 @@
       </activation>
       <properties>
         <format.goal>validate</format.goal>
+        <excludedGroups>long</excludedGroups>
         <error-prone.scope>-XepExcludedPaths:.*/generated-sources/.*</error-prone.scope>
       </properties>
     </profile>

@@ -38,7 +38,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  */
 class ReplicationSimulationTest {
 
-    private static final int SEEDS = 1;
+    private static final int SEEDS = 2;
 
     private static void play(int seeds, LongUnaryOperator life) {
         assertThat(Seeds.sum(seeds, life)).as("calls that were answered").isPositive();

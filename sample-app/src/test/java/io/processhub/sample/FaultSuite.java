@@ -91,14 +91,16 @@ final class FaultSuite {
 
     private static List<Fault> stops(boolean isBrief) {
         Duration freeze = Duration.ofSeconds(isBrief ? 12 : 30);
+        int pauses = isBrief ? 3 : 20;
         return List.of(
                 Fault.of("SIGSTOP of one for " + freeze.toSeconds() + " s", freeze(2, freeze)).stopping(freeze).brief(),
                 Fault.of("SIGSTOP of the eldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(ELDEST_LOST),
-                Fault.of("20 pauses for 2 s, of one after the other", pauses(20, Duration.ofSeconds(2)))
+                Fault.of(pauses + " pauses for 2 s, of one after the other", pauses(pauses, Duration.ofSeconds(2)))
                     .stopping(Duration.ofSeconds(2))
-                    .harmless(),
+                    .harmless()
+                    .brief(),
                 Fault
                     .of("one gets a fifth of its time for 15 s: stopped 400 of 500 ms",
                             starve(3, Duration.ofMillis(400), Duration.ofMillis(100), Duration.ofSeconds(15)))
@@ -115,7 +117,8 @@ final class FaultSuite {
                     .brief(),
                 Fault.of("3|2, the eldest with the two, dropping", split(Refusal.DROP, List.of(2, 3, 4), List.of(0, 1)))
                     .takenOverWithin(ELDEST_LOST)
-                    .split(),
+                    .split()
+                    .brief(),
                 Fault.of("4|1, dropping", split(Refusal.DROP, four, List.of(4))).split(),
                 Fault.of("4|1, rejecting", split(Refusal.REJECT, four, List.of(4))).split(),
                 Fault

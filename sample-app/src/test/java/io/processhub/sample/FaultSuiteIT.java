@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * witness is outside: the target that the monitors call. Needs root and Debian's iproute2
  * and nftables. {@code -Dfaults.strategies} and {@code -Dfaults.form} choose what runs.
  */
+@Tag("root")
 class FaultSuiteIT {
 
     private static final Duration LEASE = Duration.ofSeconds(1);
