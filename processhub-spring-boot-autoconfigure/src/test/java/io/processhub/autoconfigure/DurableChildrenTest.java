@@ -54,23 +54,26 @@ class DurableChildrenTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "divergence", "majority-quorum" })
-    void childrenOutliveAllMembersInH2(String strategy) {
-        outlive("jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
+    void childrenOutliveAllMembersInH2(String strategy, CapturedOutput output) {
+        outlive("jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1", "embedded", strategy, output);
     }
 
     @Test
-    void childrenOutliveAllMembersInPostgres() {
+    void childrenOutliveAllMembersInPostgres(CapturedOutput output) {
         try (Postgres postgres = Postgres.startOrSkip()) {
-            outlive(postgres.url(), "always", "divergence");
+            outlive(postgres.url(), "always", "divergence", output);
             this.applications.close();
         }
     }
 
-    private void outlive(String url, String initialize, String strategy) {
+    private void outlive(String url, String initialize, String strategy, CapturedOutput output) {
         String[] properties = { "test.database=" + url, "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
                 "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
         ProcessHubTemplate hub = startAll(properties);
+        // a member's start of the configured children may overtake a stop
+        await().atMost(Applications.LONG)
+            .until(() -> output.getOut().lines().filter((line) -> line.contains(" exist already")).count() >= MEMBERS);
         hub.startAll(children(CHILDREN)).join().orThrow();
         assertThat(hub.stopAll(List.of("c-0", "c-1", "static-1")).join().orThrow().ids()).hasSize(3);
         await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == CHILDREN - 1);
