@@ -70,10 +70,7 @@ class DurableChildrenTest {
         String[] properties = { "test.database=" + url, "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
                 "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
-        ProcessHubTemplate hub = startAll(properties);
-        // a member's start of the configured children may overtake a stop
-        await().atMost(Applications.LONG)
-            .until(() -> output.getOut().lines().filter((line) -> line.contains(" exist already")).count() >= MEMBERS);
+        ProcessHubTemplate hub = startInTurns(output, properties);
         hub.startAll(children(CHILDREN)).join().orThrow();
         assertThat(hub.stopAll(List.of("c-0", "c-1", "static-1")).join().orThrow().ids()).hasSize(3);
         await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == CHILDREN - 1);
@@ -173,6 +170,24 @@ class DurableChildrenTest {
 
     private ProcessHubTemplate startAll(String... properties) {
         return this.applications.startAll(MEMBERS, Application.class, withTwoChildren(properties)).getFirst();
+    }
+
+    /**
+     * Until each has started the configured children: that may overtake a stop. In turns,
+     * since what is logged while another application sets up the log gets lost.
+     */
+    private ProcessHubTemplate startInTurns(CapturedOutput output, String... properties) {
+        List<ProcessHubTemplate> hubs = new ArrayList<>();
+        while (hubs.size() < MEMBERS) {
+            hubs.add(this.applications.start(Application.class, withTwoChildren(properties))
+                .getBean(ProcessHubTemplate.class));
+            await().atMost(Applications.LONG)
+                .until(() -> output.getOut().lines().filter((line) -> line.contains(" exist already")).count() >= hubs
+                    .size());
+        }
+        await().atMost(Applications.LONG)
+            .until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == MEMBERS && hub.quorum().held()));
+        return hubs.getFirst();
     }
 
     private String[] withTwoChildren(String... properties) {
