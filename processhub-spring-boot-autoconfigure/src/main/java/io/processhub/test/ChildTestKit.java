@@ -132,7 +132,7 @@ public final class ChildTestKit implements AutoCloseable {
         LoneChild started = new LoneChild(this.spec, (ChildProcess<?>) proxy.getProxy(), child.getClass(), this.role,
                 this.state, this.modules);
         this.running = started;
-        // it may fail before it runs, for example if its state does not fit
+        // not when run returns: a stop before the reason is known would hide a failure
         started.end().thenRun(this.time::end);
         started.start();
         return this;
@@ -141,15 +141,10 @@ public final class ChildTestKit implements AutoCloseable {
     @SuppressWarnings("unchecked")
     private @Nullable Object run(ChildProcess<?> child, EarlyContext early, ChildContext<?> context) throws Exception {
         this.time.begin();
-        try {
-            TimedContext timed = new TimedContext((ChildContext<@Nullable Object>) context, this.time, this::kept);
-            early.begin(timed);
-            ((ChildProcess<@Nullable Object>) child).run(timed);
-            return null;
-        }
-        finally {
-            this.time.end();
-        }
+        TimedContext timed = new TimedContext((ChildContext<@Nullable Object>) context, this.time, this::kept);
+        early.begin(timed);
+        ((ChildProcess<@Nullable Object>) child).run(timed);
+        return null;
     }
 
     private void kept(Object state) {

@@ -57,6 +57,9 @@ public final class ClusterTestKit implements AutoCloseable {
      * @param sources the application's class, and perhaps configuration of the test
      */
     public static ClusterTestKit of(Class<?>... sources) {
+        if (sources.length == 0) {
+            throw new IllegalArgumentException("sources: none (expected: at least the application's class)");
+        }
         return new ClusterTestKit(sources.clone());
     }
 

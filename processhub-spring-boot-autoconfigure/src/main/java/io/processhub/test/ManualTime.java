@@ -25,7 +25,6 @@ final class ManualTime {
     /** The child runs on this thread from now on. */
     synchronized void begin() {
         this.child = Thread.currentThread();
-        this.ended = false;
     }
 
     synchronized void end() {

@@ -14,6 +14,7 @@ import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.restart.ExitReason;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -176,7 +177,8 @@ class ChildTestKitTest {
         }
     }
 
-    @Test
+    /** Often, since the stop of the closing kit races with its end. */
+    @RepeatedTest(50)
     void aFailureThatTheTestHasNotSeenFailsIt() {
         ChildProcess<String> broken = (child) -> {
             throw new IllegalStateException("no line to " + child.args());

@@ -162,6 +162,11 @@ class ClusterTestKitTest {
     }
 
     @Test
+    void aClusterNeedsAnApplication() {
+        assertThatIllegalArgumentException().isThrownBy(ClusterTestKit::of).withMessageStartingWith("sources: none");
+    }
+
+    @Test
     void aClusterHasAtMostFiveMembers() {
         assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> cluster(6))
             .withMessage("members: 6 (expected: at most 5)");
