@@ -2,7 +2,7 @@ package io.processhub;
 
 /**
  * Sizes of tests. Each build plays the short form; {@code .ci/long} sets
- * {@code -Dprocesshub.long=200}, plays the long one, and 200 times as many seeds.
+ * {@code -Dprocesshub.long=400}, plays the long one, and 400 times as many seeds.
  */
 public final class LongRun {
 

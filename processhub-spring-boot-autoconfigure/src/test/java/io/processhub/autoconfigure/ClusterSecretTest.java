@@ -5,7 +5,6 @@ import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.LongRun;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.ClusterSecret;
@@ -35,8 +34,6 @@ class ClusterSecretTest {
 
     private static final String SECRET = "processhub.cluster.secret=";
 
-    private static final int MEMBERS = LongRun.size(1, 2);
-
     private final Applications applications = new Applications();
 
     private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
@@ -51,12 +48,11 @@ class ClusterSecretTest {
     @MethodSource("strangers")
     void aMemberWithAnotherSecretOrNoneOrOfAnotherClusterIsNotTakenInAndBothSidesSaySo(List<String> settings,
             CapturedOutput output) {
-        List<ProcessHubTemplate> members = this.applications.startAll(MEMBERS, Application.class,
-                SECRET + "open sesame");
+        List<ProcessHubTemplate> members = this.applications.startAll(2, Application.class, SECRET + "open sesame");
         ProcessHubTemplate stranger = this.applications.start(Application.class, settings.toArray(String[]::new))
             .getBean(ProcessHubTemplate.class);
         assertThat(stranger.members()).hasSize(1);
-        assertThat(members).allSatisfy((member) -> assertThat(member.members()).hasSize(MEMBERS));
+        assertThat(members).allSatisfy((member) -> assertThat(member.members()).hasSize(2));
         String address = stranger.localMember().name();
         await().untilAsserted(() -> assertThat(output.toString().lines())
             .anyMatch((line) -> line.contains("invalid join request from [" + address.replace(":", "]:"))
@@ -66,12 +62,6 @@ class ClusterSecretTest {
                     (line) -> settings.isEmpty() || line.contains("the target cluster has a different cluster-name")));
         assertThat(output).contains("in cluster '" + this.applications.cluster.name() + "' with a secret")
             .doesNotContain("sesame", "+secret:");
-    }
-
-    @Test
-    void membersWithTheSameSecretMeet() {
-        assertThat(this.applications.startAll(2, Application.class, SECRET + "open sesame"))
-            .allSatisfy((member) -> assertThat(member.members()).hasSize(2));
     }
 
     static Stream<List<String>> strangers() {

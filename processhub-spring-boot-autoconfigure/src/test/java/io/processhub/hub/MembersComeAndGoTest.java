@@ -30,7 +30,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("long")
 class MembersComeAndGoTest {
 
-    private static final int CHILDREN = LongRun.size(60, 1000);
+    private static final int CHILDREN = LongRun.size(200, 1000);
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
