@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 class ChildTestKitTest {
 
@@ -118,6 +119,7 @@ class ChildTestKitTest {
             this.kit.role(Role.PASSIVE).start().timePasses(Duration.ofHours(1));
             assertThat(this.kit.states()).isEmpty();
             this.kit.changeRole(Role.ACTIVE);
+            await().until(() -> this.counter.roles.contains(Role.ACTIVE));
             this.kit.timePasses(Duration.ofHours(1));
             assertThat(this.kit.states()).isEqualTo(counts(3));
             this.kit.changeRole(Role.PASSIVE);
