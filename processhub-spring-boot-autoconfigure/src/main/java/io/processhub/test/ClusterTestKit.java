@@ -82,9 +82,13 @@ public final class ClusterTestKit implements AutoCloseable {
      * Starts so many members, and waits until all see each other, and have the votes that
      * a quorum strategy gives them. If one of them fails, all members end: a test that
      * begins with this has nothing to close yet.
-     * @throws IllegalArgumentException if there would be more than five
+     * @throws IllegalArgumentException if there would be more than five, or the number is
+     * negative
      */
     public ClusterTestKit start(int members) {
+        if (members < 0) {
+            throw new IllegalArgumentException("members: " + members + " (expected: from 0 to " + MOST + ")");
+        }
         requireRoom(members);
         try {
             for (int i = 0; i < members; i++) {
@@ -214,11 +218,15 @@ public final class ClusterTestKit implements AutoCloseable {
      * Cuts the network between these members and the others; returns when neither side
      * sees the other. A side without a quorum stops its children within a lease after
      * that.
+     * @throws IllegalArgumentException if one of the two sides has no member
      */
     public void split(TestMember... side) {
         List<TestMember> one = List.of(side);
         one.forEach(this::requireRunning);
         List<TestMember> other = this.members.stream().filter((member) -> !one.contains(member)).toList();
+        if (one.isEmpty() || other.isEmpty()) {
+            throw new IllegalArgumentException("side: " + one + " (expected: some of the members, but not all)");
+        }
         one.forEach((member) -> member.network().cut(ports(other)));
         other.forEach((member) -> member.network().cut(ports(one)));
         awaitMembers(one);

@@ -77,12 +77,21 @@ class ClusterTestKitTest {
         try (ClusterTestKit cluster = cluster(2)) {
             start(cluster, 1);
             List<TestMember> members = cluster.members();
+            assertThatIllegalArgumentException().isThrownBy(cluster::split).withMessageStartingWith("side: []");
+            assertThatIllegalArgumentException().isThrownBy(() -> cluster.split(members.getFirst(), members.getLast()))
+                .withMessageEndingWith("but not all)");
             cluster.split(members.getFirst());
             members.forEach((member) -> await().until(() -> member.runs("guest-0")));
             assertThat(cluster.running("guest-0")).containsExactlyElementsOf(members);
             cluster.heal();
             assertThat(members).contains(cluster.awaitRunning("guest-0"));
         }
+    }
+
+    @Test
+    void aNumberOfMembersThatCannotBeIsRefused() {
+        assertThatIllegalArgumentException().isThrownBy(() -> cluster(-1)).withMessageStartingWith("members: -1");
+        assertThatIllegalArgumentException().isThrownBy(() -> cluster(6)).withMessageStartingWith("members: 6");
     }
 
     @Test
