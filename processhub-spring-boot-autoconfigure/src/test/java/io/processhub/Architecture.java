@@ -81,7 +81,7 @@ final class Architecture {
         table.put("event", List.of("", "runtime"));
         table.put("child", List.of("", "restart", "protocol", "runtime", "json", "type", "state"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "child"));
-        table.put("source", List.of("", "runtime", "type", "event"));
+        table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
                 "event", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));

@@ -41,7 +41,7 @@ public class ClaimBatchBenchmark {
 
     private static RegistryCommand claim(int number) {
         return new RegistryCommand.Create(ChildSpec.of("c" + number, "idle", Json.NULL), 1,
-                new MemberId("127.0.0.1:5701#00000001"), Role.ACTIVE, 1);
+                new MemberId("127.0.0.1:5701#00000001"), Role.ACTIVE, 1, false);
     }
 
     @Benchmark

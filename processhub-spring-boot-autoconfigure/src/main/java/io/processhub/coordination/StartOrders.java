@@ -60,6 +60,8 @@ final class StartOrders {
 
         private final boolean awaitBuilt;
 
+        private final boolean unlessStopped;
+
         private boolean confirmed;
 
         /** Whether the map was asked to create the child. */
@@ -74,6 +76,7 @@ final class StartOrders {
             this.spec = spec;
             this.deadline = deadline;
             this.awaitBuilt = from.awaitBuilt();
+            this.unlessStopped = from.unlessStopped();
         }
 
     }
@@ -114,8 +117,7 @@ final class StartOrders {
             }
         }
         elsewhere.forEach((node, specs) -> {
-            this.state.send(node, new Message.StartChildren(message.replyTo(), message.request(), specs,
-                    message.hops() + 1, message.awaitBuilt()));
+            this.state.send(node, message.passedOn(specs));
             this.state.tell(new ProcessHubEvent.StartsForwarded(node, specs.stream().map(ChildSpec::key).toList()));
         });
     }
@@ -227,11 +229,10 @@ final class StartOrders {
                         new ChildError.Refused(order.spec.key(), "it could not be built, " + order.unbuilt));
             return true;
         }
-        if (row != null && row.isRemoved() && row.startId() == order.request) {
+        if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
             // to start it once more would undo the stop
             this.state.outbox()
-                .failed(order.replyTo, order.request,
-                        new ChildError.Refused(row.key(), "it was stopped before its start was answered"));
+                .failed(order.replyTo, order.request, new ChildError.Refused(row.key(), Message.StartAnswer.STOPPED));
             return true;
         }
         if (row == null || row.isRemoved() || row.startId() == order.request && isAwaited(order, row)) {
@@ -272,7 +273,8 @@ final class StartOrders {
         if (epoch > 0) {
             order.confirmed = true;
             order.begun = true;
-            this.state.calls.add(new RegistryCommand.Create(order.spec, order.request, this.state.self(), role, epoch));
+            this.state.calls.add(new RegistryCommand.Create(order.spec, order.request, this.state.self(), role, epoch,
+                    order.unlessStopped));
             return true;
         }
         return this.state.grants.isRefused(order.spec.key()) && askWhoHas(order, row);

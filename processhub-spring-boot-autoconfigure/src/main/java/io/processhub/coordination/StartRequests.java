@@ -142,8 +142,8 @@ final class StartRequests {
     private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
         String here = this.state.directory().self().node();
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
-            this.state.send(owner.node(),
-                    new Message.StartChildren(here, start.call().request(), chunk, 0, start.call().awaitBuilt()));
+            this.state.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
+                    start.call().awaitBuilt(), start.call().unlessStopped()));
         }
     }
 

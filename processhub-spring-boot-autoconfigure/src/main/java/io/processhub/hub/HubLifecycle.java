@@ -94,7 +94,7 @@ public final class HubLifecycle
         this.hub = hub;
         this.operations = operations;
         this.sources = sources;
-        this.firstStarts = () -> new FirstStart(hub, operations, children, store);
+        this.firstStarts = () -> new FirstStart(hub, hub.run().requests()::startListed, children, store);
         this.startupTimeout = startupTimeout;
         this.shutdownTimeout = shutdownTimeout;
         this.summary = summary;
@@ -161,7 +161,7 @@ public final class HubLifecycle
         try {
             this.ready.countDown();
             if (this.running) {
-                this.hub.takeChildren();
+                this.hub.run().settings().takeChildren();
                 startChildren();
             }
         }
@@ -233,7 +233,7 @@ public final class HubLifecycle
         try {
             if (this.running) {
                 endFirstStart();
-                apart(this.hub::handOver);
+                apart(this.hub.run()::handOver);
             }
         }
         finally {

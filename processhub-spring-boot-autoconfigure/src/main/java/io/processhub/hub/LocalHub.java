@@ -90,8 +90,8 @@ public final class LocalHub implements Hub {
 
     /**
      * Starts as {@link #start()} does.
-     * @param waits whether it takes no children until {@link #takeChildren()}, or until
-     * the application starts some
+     * @param waits whether it takes no children until the application is up, or starts
+     * some
      */
     synchronized void start(boolean waits) throws InterruptedException {
         MemberId before = null;
@@ -116,9 +116,9 @@ public final class LocalHub implements Hub {
         return before.localMember().id();
     }
 
-    /** The application is up: children may run here. */
-    void takeChildren() {
-        this.run.settings().takeChildren();
+    /** What it is since its last start. */
+    HubRun run() {
+        return this.run;
     }
 
     /**
@@ -127,11 +127,6 @@ public final class LocalHub implements Hub {
      */
     public void stop(Duration timeout) throws InterruptedException {
         this.run.stop(timeout);
-    }
-
-    /** Hands the children to other members, which can be called until the hub stops. */
-    void handOver(Duration timeout) throws InterruptedException {
-        this.run.handOver(timeout);
     }
 
     String id() {

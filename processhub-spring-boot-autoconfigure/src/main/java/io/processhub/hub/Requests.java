@@ -106,10 +106,7 @@ final class Requests {
         this.gate.requireRequests();
         OperatorWishes.noteIfOperator(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
         List<ChildError> found = new ArrayList<>(errors);
-        List<ChildSpec> encoded = new ArrayList<>(specs.size());
-        for (ChildSpec spec : specs) {
-            encode(spec, encoded, found);
-        }
+        List<ChildSpec> encoded = encode(specs, found);
         return options.afterCommit() ? AfterCommit.answer(() -> startLater(encoded, found, options))
                 : startNow(encoded, found, options);
     }
@@ -134,11 +131,21 @@ final class Requests {
             StartOptions options) {
         var call = this.starts.begin();
         this.loop.accept(new Signal.Start(call.number(), encoded, found, options.checkExisting(), options.timeout(),
-                options.awaitBuilt()));
+                options.awaitBuilt(), false));
         CompletableFuture<StartResult> answer = options.logFailures() ? call.future().thenApply(this::logged)
                 : call.future();
         return (options.onFailure() == StartOptions.OnFailure.ROLLBACK)
                 ? answer.thenCompose((result) -> rollBack(call.number(), result)) : answer;
+    }
+
+    /** Starts children of the configuration, each whatever becomes of the others. */
+    CompletableFuture<StartResult> startListed(List<ChildSpec> specs, boolean unlessStopped) {
+        this.gate.requireRequests();
+        List<ChildError> found = new ArrayList<>();
+        List<ChildSpec> encoded = encode(specs, found);
+        var call = this.starts.begin();
+        this.loop.accept(new Signal.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped));
+        return call.future();
     }
 
     private StartResult logged(StartResult result) {
@@ -146,6 +153,12 @@ final class Requests {
             log.warn("hub {}: {}", this.hubId, new ChildStartException(result).getMessage());
         }
         return result;
+    }
+
+    private List<ChildSpec> encode(List<ChildSpec> specs, List<ChildError> errors) {
+        List<ChildSpec> encoded = new ArrayList<>(specs.size());
+        specs.forEach((spec) -> encode(spec, encoded, errors));
+        return encoded;
     }
 
     private void encode(ChildSpec spec, List<ChildSpec> encoded, List<ChildError> errors) {
@@ -203,8 +216,7 @@ final class Requests {
     CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors) {
         this.gate.requireRequests();
         List<ChildError> found = new ArrayList<>(errors);
-        List<ChildSpec> encoded = new ArrayList<>(specs.size());
-        specs.forEach((spec) -> encode(spec, encoded, found));
+        List<ChildSpec> encoded = encode(specs, found);
         var call = this.updates.begin();
         this.loop.accept(new Signal.Update(call.number(), encoded, found, TIMEOUT));
         return call.future();

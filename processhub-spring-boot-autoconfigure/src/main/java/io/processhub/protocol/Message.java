@@ -60,21 +60,31 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param request number of the call there; also the {@link ChildRecord#startId()}
      * @param hops how often the request was passed on
      * @param awaitBuilt whether to answer when they are built, or could not be
+     * @param unlessStopped whether those that were stopped stay so
      */
-    record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops,
-            boolean awaitBuilt) implements Message {
+    record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
+            boolean unlessStopped) implements Message {
 
         public StartChildren {
             specs = List.copyOf(specs);
         }
 
         public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops) {
-            this(replyTo, request, specs, hops, false);
+            this(replyTo, request, specs, hops, false, false);
+        }
+
+        /** The same request for some of its children, one hop further. */
+        public StartChildren passedOn(List<ChildSpec> some) {
+            return new StartChildren(this.replyTo, this.request, some, this.hops + 1, this.awaitBuilt,
+                    this.unlessStopped);
         }
     }
 
     /** What became of a {@link StartChildren}, for some of its children. */
     record StartAnswer(long request, Map<ChildKey, Claim> started, List<ChildError> errors) implements Message {
+
+        /** Why a start is refused that would undo a stop. */
+        public static final String STOPPED = "it was stopped before its start was answered";
 
         public StartAnswer {
             started = Collections.unmodifiableMap(new LinkedHashMap<>(started));

@@ -37,9 +37,10 @@ public sealed interface RegistryCommand {
      *
      * @param startId number of the call, kept in the row
      * @param freshEpoch epoch for a child that has no row
+     * @param unlessStopped whether a tombstone stays, too
      */
-    record Create(ChildSpec spec, long startId, MemberId member, Role role,
-            long freshEpoch) implements RegistryCommand {
+    record Create(ChildSpec spec, long startId, MemberId member, Role role, long freshEpoch,
+            boolean unlessStopped) implements RegistryCommand {
 
         @Override
         public ChildKey key() {
@@ -48,7 +49,7 @@ public sealed interface RegistryCommand {
 
         @Override
         public ChildRecord apply(@Nullable ChildRecord current) {
-            if (current != null && !current.isSettled()) {
+            if (current != null && (this.unlessStopped || !current.isSettled())) {
                 return current;
             }
             long epoch = (current == null) ? this.freshEpoch : Math.max(current.epoch() + 1, this.freshEpoch);

@@ -61,9 +61,10 @@ public sealed interface Signal {
      * @param checkExisting whether one that exists refuses all
      * @param timeout how long answers are awaited
      * @param awaitBuilt whether children that cannot be built have failed to start
+     * @param unlessStopped whether children that were stopped stay so
      */
     record Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting, Duration timeout,
-            boolean awaitBuilt) implements Signal {
+            boolean awaitBuilt, boolean unlessStopped) implements Signal {
 
         public Start {
             specs = List.copyOf(specs);
@@ -72,7 +73,7 @@ public sealed interface Signal {
 
         public Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting,
                 Duration timeout) {
-            this(request, specs, errors, checkExisting, timeout, false);
+            this(request, specs, errors, checkExisting, timeout, false, false);
         }
     }
 

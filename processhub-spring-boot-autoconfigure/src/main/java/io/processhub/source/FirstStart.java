@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import io.processhub.ChildError;
@@ -15,9 +16,8 @@ import io.processhub.Hub;
 import io.processhub.HubNotRunningException;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
-import io.processhub.ProcessHubOperations;
-import io.processhub.StartOptions;
 import io.processhub.StartResult;
+import io.processhub.protocol.Message;
 import io.processhub.runtime.EscapingLogger;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
@@ -39,7 +39,7 @@ public final class FirstStart {
 
     private final Hub hub;
 
-    private final ProcessHubOperations operations;
+    private final Starter starter;
 
     private final @Nullable RegistryStore store;
 
@@ -55,16 +55,26 @@ public final class FirstStart {
 
     private int stopped;
 
+    /** Starts children, and logs nothing: what fails is reported once, at the end. */
+    public interface Starter {
+
+        /**
+         * Answers when it is known what became of each, or the time of a start is over.
+         * @param unlessStopped whether those that the registry knows as stopped stay so
+         */
+        CompletableFuture<StartResult> start(List<ChildSpec> specs, boolean unlessStopped);
+
+    }
+
     /**
      * Start that has not begun.
      * @param store where it stands which of the children were stopped in an earlier life;
      * null if nothing outlives all members
      */
-    public FirstStart(Hub hub, ProcessHubOperations operations, List<ChildSpec> children,
-            @Nullable RegistryStore store) {
+    public FirstStart(Hub hub, Starter starter, List<ChildSpec> children, @Nullable RegistryStore store) {
         this.hub = hub;
         this.store = store;
-        this.operations = operations;
+        this.starter = starter;
         children.forEach((spec) -> this.open.put(spec.key(), spec));
         this.thread = Thread.ofVirtual().name("processhub-children").unstarted(this::run);
     }
@@ -129,9 +139,8 @@ public final class FirstStart {
 
     private void attempt() {
         try {
-            // what fails is reported at the end, each child once
-            StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
-            take(this.operations.startAll(List.copyOf(this.open.values()), options).join());
+            // the registry knows of stops that have come since the store was asked
+            take(this.starter.start(List.copyOf(this.open.values()), this.store != null).join());
         }
         catch (NoQuorumException ex) {
             log.debug("processhub.children: refused", ex);
@@ -157,6 +166,9 @@ public final class FirstStart {
         this.open.remove(error.key());
         if (error instanceof ChildError.AlreadyExists) {
             this.known++;
+        }
+        else if (error.equals(new ChildError.Refused(error.key(), Message.StartAnswer.STOPPED))) {
+            this.stopped++;
         }
         else {
             this.errors.add(error);

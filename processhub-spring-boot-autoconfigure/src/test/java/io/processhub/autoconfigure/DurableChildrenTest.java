@@ -54,23 +54,24 @@ class DurableChildrenTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "divergence", "majority-quorum" })
-    void childrenOutliveAllMembersInH2(String strategy, CapturedOutput output) {
-        outlive("jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1", "embedded", strategy, output);
+    void childrenOutliveAllMembersInH2(String strategy) {
+        outlive("jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
     }
 
     @Test
-    void childrenOutliveAllMembersInPostgres(CapturedOutput output) {
+    void childrenOutliveAllMembersInPostgres() {
         try (Postgres postgres = Postgres.startOrSkip()) {
-            outlive(postgres.url(), "always", "divergence", output);
+            outlive(postgres.url(), "always", "divergence");
             this.applications.close();
         }
     }
 
-    private void outlive(String url, String initialize, String strategy, CapturedOutput output) {
+    private void outlive(String url, String initialize, String strategy) {
         String[] properties = { "test.database=" + url, "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
                 "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
-        ProcessHubTemplate hub = startInTurns(output, properties);
+        ProcessHubTemplate hub = startAll(properties);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 2);
         hub.startAll(children(CHILDREN)).join().orThrow();
         assertThat(hub.stopAll(List.of("c-0", "c-1", "static-1")).join().orThrow().ids()).hasSize(3);
         await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == CHILDREN - 1);
@@ -170,24 +171,6 @@ class DurableChildrenTest {
 
     private ProcessHubTemplate startAll(String... properties) {
         return this.applications.startAll(MEMBERS, Application.class, withTwoChildren(properties)).getFirst();
-    }
-
-    /**
-     * Until each has started the configured children: that may overtake a stop. In turns,
-     * since what is logged while another application sets up the log gets lost.
-     */
-    private ProcessHubTemplate startInTurns(CapturedOutput output, String... properties) {
-        List<ProcessHubTemplate> hubs = new ArrayList<>();
-        while (hubs.size() < MEMBERS) {
-            hubs.add(this.applications.start(Application.class, withTwoChildren(properties))
-                .getBean(ProcessHubTemplate.class));
-            await().atMost(Applications.LONG)
-                .until(() -> output.getOut().lines().filter((line) -> line.contains(" exist already")).count() >= hubs
-                    .size());
-        }
-        await().atMost(Applications.LONG)
-            .until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == MEMBERS && hub.quorum().held()));
-        return hubs.getFirst();
     }
 
     private String[] withTwoChildren(String... properties) {

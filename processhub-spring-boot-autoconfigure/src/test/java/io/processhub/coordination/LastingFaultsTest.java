@@ -148,9 +148,23 @@ class LastingFaultsTest {
     }
 
     @Test
+    void aStartThatHeedsStopsLeavesATombstoneThatOnlyTheMapKnows() {
+        OneMember one = OneMember.withB();
+        ChildRecord tombstone = new ChildRecord(OURS, 50, 9, List.of(), 6, one.now().toEpochMilli());
+        one.inMap(tombstone);
+        one.hear(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, true));
+        assertThat(one.answerMap()).hasSize(1);
+        assertThat(one.inMap(OURS)).isEqualTo(tombstone);
+        assertThat(one.take(Effect.StartChild.class)).isEmpty();
+        assertThat(one.sent(B, Message.StartAnswer.class)).singleElement()
+            .satisfies((answer) -> assertThat(answer.errors())
+                .containsExactly(new ChildError.Refused(OURS.key(), Message.StartAnswer.STOPPED)));
+    }
+
+    @Test
     void aChildThatCannotBeBuiltIsNotStartedAgainThoughItsRemovalIsLost() {
         OneMember one = OneMember.withB();
-        one.hear(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true));
+        one.hear(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false));
         one.answerMap();
         one.fails(OURS, one.claimInMap(OURS).epoch(), 1);
         one.take(Effect.StartChild.class);

@@ -198,7 +198,7 @@ class MapQuorumTest {
     private static ChildRecord write(HazelcastInstance member, String hubId, String key) throws Exception {
         return new HazelcastRegistryMap(member, hubId)
             .apply(List.of(new RegistryCommand.Create(ChildSpec.of(key, "type", null), 1, new MemberId("member"),
-                    Role.ACTIVE, 1)))
+                    Role.ACTIVE, 1, false)))
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS)
             .getFirst();

@@ -92,7 +92,7 @@ class MergeTest {
 
     private static RegistryCommand create(String key, long startId) {
         return new RegistryCommand.Create(ChildSpec.of(key, "type", null), startId, new MemberId("member"), Role.ACTIVE,
-                1);
+                1, false);
     }
 
     /** Changes nothing, and so answers the row as it stands. */

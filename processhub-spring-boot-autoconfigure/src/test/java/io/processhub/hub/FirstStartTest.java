@@ -51,8 +51,35 @@ class FirstStartTest {
     }
 
     private void begin(TestMember member, String... ids) {
-        List<ChildSpec> children = Stream.of(ids).map((id) -> ChildSpec.of(id, "idle", null)).toList();
-        new FirstStart(member.hub, member.template, children, new Memory()).begin();
+        new FirstStart(member.hub, member.hub.run().requests()::startListed, specs(ids), new Memory()).begin();
+    }
+
+    private static List<ChildSpec> specs(String... ids) {
+        return Stream.of(ids).map((id) -> ChildSpec.of(id, "idle", null)).toList();
+    }
+
+    @Test
+    void whatIsStoppedAfterTheStoreWasAskedStaysStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a", "b")).join().orThrow();
+            member.template.stop("b").join().orThrow();
+            begin(member, "a", "b", "c");
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 exist already, 1 stay stopped"));
+            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
+        }
+    }
+
+    @Test
+    void withoutAStoreWhatWasStoppedStartsWithTheNextMember(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a")).join().orThrow();
+            member.template.stop("a").join().orThrow();
+            new FirstStart(member.hub, member.hub.run().requests()::startListed, specs("a"), null).begin();
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 exist already"));
+            assertThat(hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
+        }
     }
 
     @Test

@@ -101,7 +101,7 @@ public final class RandomRows {
         ChildKey child = ChildKey.of(key);
         return switch (kind) {
             case 0 -> new RegistryCommand.Create(spec(key), this.random.nextInt(5), member(), Role.ACTIVE,
-                    1 + this.random.nextInt(10));
+                    1 + this.random.nextInt(10), false);
             case 1 -> new RegistryCommand.Take(child, epoch(current), gone(), member(), Role.ACTIVE,
                     1 + this.random.nextInt(2), this.random.nextInt(10));
             case 2 -> new RegistryCommand.Transfer(child, member(), claimEpoch(current),

@@ -50,7 +50,7 @@ class RegistryCommandTest {
     @Nested
     class CreateTest {
 
-        private final Create create = new Create(SPEC, 7, B, Role.ACTIVE, 3);
+        private final Create create = new Create(SPEC, 7, B, Role.ACTIVE, 3, false);
 
         @Test
         void writesTheFirstRowWithAClaim() {
@@ -80,7 +80,7 @@ class RegistryCommandTest {
 
         @Test
         void goesOnFromTheFreshEpochIfThatIsGreater() {
-            assertThat(new Create(SPEC, 7, B, Role.ACTIVE, 5000).apply(TOMBSTONE).epoch()).isEqualTo(5000);
+            assertThat(new Create(SPEC, 7, B, Role.ACTIVE, 5000, false).apply(TOMBSTONE).epoch()).isEqualTo(5000);
         }
 
     }

@@ -202,7 +202,7 @@ public abstract class RegistryMapContract {
 
     protected static RegistryCommand create(String key, long startId) {
         ChildSpec spec = ChildSpec.of(key, "price-feed", new Json("{\"symbol\":\"" + key + "\"}")).tag("fx");
-        return new RegistryCommand.Create(spec, startId, MEMBER, Role.ACTIVE, 1);
+        return new RegistryCommand.Create(spec, startId, MEMBER, Role.ACTIVE, 1, false);
     }
 
     private static RegistryCommand remove(String key) {

@@ -1,6 +1,7 @@
 package io.processhub.simulation;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 import io.processhub.ChildError;
@@ -15,15 +16,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A start that is on its way for longer than anybody waits for it. */
+/** Starts that are on their way for long. */
 class LateStartStoryTest {
 
     /** The call takes 10 s, and may happen for 10 s more. */
     private static final Duration TOO_LATE = Duration.ofSeconds(25);
 
     @ParameterizedTest
-    @MethodSource
-    void itLeavesNothingBehind(PartitionToleranceStrategy tolerance) {
+    @MethodSource("tolerances")
+    void oneThatNobodyWaitsForLeavesNothingBehind(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(1, tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.simulation()
@@ -39,7 +40,27 @@ class LateStartStoryTest {
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
     }
 
-    static Stream<PartitionToleranceStrategy> itLeavesNothingBehind() {
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void oneOfTheConfigurationDoesNotUndoAStopThatOvertakesIt(PartitionToleranceStrategy tolerance) {
+        Stage stage = new Stage(1, tolerance);
+        ChildKey key = stage.child(stage.b(), stage.c());
+        stage.start(key, stage.b());
+        stage.await("the first start", () -> stage.c().view().row(key) != null);
+        stage.simulation()
+            .network()
+            .weather((from, to, message) -> (message instanceof Message.StartChildren) ? Duration.ofSeconds(2)
+                    : Duration.ZERO);
+        SimClient client = stage.simulation().client();
+        client.startUnlessStopped(stage.a(), List.of(Simulation.spec(key)));
+        client.stop(stage.c(), List.of(key));
+        stage.await("its end", () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.pass(10_000);
+        assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
+        assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartAnswer.STOPPED));
+    }
+
+    static Stream<PartitionToleranceStrategy> tolerances() {
         return Stream.of(new Divergence(), new MajorityQuorum(3, true));
     }
 

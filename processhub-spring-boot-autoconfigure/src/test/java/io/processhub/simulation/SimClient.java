@@ -83,7 +83,15 @@ final class SimClient {
         this.wanted.put(this.requests, keys);
         this.unwanted.values().forEach((unwanted) -> unwanted.removeAll(keys));
         this.stopped.removeAll(keys);
-        node.signal(new Signal.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10), this.awaiting));
+        node.signal(
+                new Signal.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10), this.awaiting, false));
+    }
+
+    /** Starts as a member starts the durable children of its configuration. */
+    void startUnlessStopped(SimNode node, List<ChildSpec> specs) {
+        this.starting.put(++this.requests, specs.stream().map(ChildSpec::key).collect(Collectors.toSet()));
+        this.wanted.put(this.requests, new HashSet<>());
+        node.signal(new Signal.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10), false, true));
     }
 
     /**

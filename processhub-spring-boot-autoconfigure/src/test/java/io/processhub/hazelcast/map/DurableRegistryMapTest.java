@@ -121,7 +121,7 @@ class DurableRegistryMapTest {
 
     private static RegistryCommand create(int number, long epoch) {
         ChildSpec spec = ChildSpec.of("child-" + number, "worker", new Json("{\"n\":" + number + "}"));
-        return new RegistryCommand.Create(spec, 100 + number, HOLDER, Role.ACTIVE, epoch);
+        return new RegistryCommand.Create(spec, 100 + number, HOLDER, Role.ACTIVE, epoch, false);
     }
 
     private static List<RegistryCommand> creates(int count) {

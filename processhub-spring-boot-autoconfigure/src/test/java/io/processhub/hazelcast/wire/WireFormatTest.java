@@ -107,7 +107,7 @@ class WireFormatTest {
     @Test
     void rowsShareTheirMemberIdsAndEmptyParts() {
         ChildRecord row = new RegistryCommand.Create(ChildSpec.of("a", "type", null), 1, new MemberId("m"), Role.ACTIVE,
-                1)
+                1, false)
             .apply(null);
         byte[] bytes = Wire.bytes(ChildRecord.class, row);
         ChildRecord one = Wire.value(ChildRecord.class, bytes);
