@@ -255,7 +255,10 @@ final class StartRequests {
     }
 
     private void complete(PendingStart start) {
-        this.late.add(start.call().request(), start.doubtful());
+        // one that undoes no stop may come at any time; to withdraw it would be a stop
+        if (!start.call().unlessStopped()) {
+            this.late.add(start.call().request(), start.doubtful());
+        }
         this.state.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
     }
 

@@ -70,9 +70,9 @@ class HubCoordinatorCallsTest {
     void aRequestForChildrenOfAnotherOwnerIsPassedOnInOneMessage() {
         OneMember one = OneMember.withB();
         List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
-        one.hear(new Message.StartChildren("node-z", 5, ofB, 0));
+        one.hear(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
         assertThat(one.sent(B, Message.StartChildren.class))
-            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1));
+            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true));
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
     }
 

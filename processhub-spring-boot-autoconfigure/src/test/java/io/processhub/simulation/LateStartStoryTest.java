@@ -11,6 +11,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.protocol.Message;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -58,6 +59,24 @@ class LateStartStoryTest {
         stage.pass(10_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
         assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartAnswer.STOPPED));
+    }
+
+    @Test
+    void oneOfTheConfigurationStaysThoughWhoAskedForItWasCutOffBeforeTheAnswer() {
+        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        Simulation simulation = stage.simulation();
+        ChildKey key = stage.child(stage.b(), stage.a());
+        simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));
+        stage.await("the start", () -> stage.b().view().row(key) != null);
+        stage.lose((from, way) -> way.to(stage.c()));
+        simulation.split(List.of(stage.c()), 4000, 5000);
+        stage.pass(30_000);
+        assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.TimedOut.class);
+        stage.lose((from, way) -> false);
+        simulation.heal();
+        stage.await("the row on who has asked", () -> stage.c().view().row(key) != null);
+        stage.pass(10_000);
+        assertThat(simulation.alive()).filteredOn((node) -> node.active().containsKey(key)).hasSize(1);
     }
 
     static Stream<PartitionToleranceStrategy> tolerances() {
