@@ -167,6 +167,13 @@ final class SourceLoop {
         StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
         int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
             errors.addAll(result.errors());
+            // from now on it is stopped for other reasons
+            this.retyped.removeAll(result.started().keySet());
+            result.errors()
+                .stream()
+                .filter(ChildError.AlreadyExists.class::isInstance)
+                .map(ChildError::key)
+                .forEach(this.retyped::remove);
             return result.started().size();
         });
         if (started + changed + stopped > 0) {
