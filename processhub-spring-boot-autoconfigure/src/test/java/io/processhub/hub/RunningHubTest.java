@@ -88,10 +88,12 @@ class RunningHubTest {
             var calls = this.clock.scheduleWithFixedDelay(() -> this.customers.call(any(hubs, callers).template), 0,
                     Customers.BETWEEN_CALLS.toMillis(), TimeUnit.MILLISECONDS);
             long end = System.nanoTime() + UNREST.toNanos();
-            while (System.nanoTime() - end < 0) {
+            // a short run goes on for a little if no child has changed its member yet
+            while (System.nanoTime() - end < 0 || (hubs.counts().comparisons() == 0 && this.recoveries.size() < 10)) {
                 stir(hubs);
                 awaitWell(hubs, redundancy);
             }
+            assertThat(hubs.counts().comparisons()).as("states that were compared on another member").isPositive();
             assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
             this.recoveries.sort(null);
             System.out.printf(
