@@ -1,10 +1,8 @@
 package io.processhub.sample;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.processhub.ChildKey;
 import io.processhub.ProcessHubTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -41,12 +39,9 @@ final class InternalController {
         return new Self(this.hub.localMember().id().value());
     }
 
-    /** What these monitors found, but for those that do not run here. */
     @PostMapping(RESULTS)
     Map<String, History> results(@RequestBody List<String> monitors) {
-        Map<String, History> found = new HashMap<>();
-        monitors.forEach((id) -> this.running.find(ChildKey.of(id)).ifPresent((history) -> found.put(id, history)));
-        return found;
+        return this.running.found(monitors);
     }
 
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
@@ -68,8 +67,7 @@ final class MonitorResults {
 
     private Map<String, History> ask(MemberId member, List<String> monitors) {
         if (member.equals(this.hub.localMember().id())) {
-            return monitors.stream()
-                .collect(Collectors.toMap((id) -> id, (id) -> this.running.find(ChildKey.of(id)).orElse(History.NONE)));
+            return this.running.found(monitors);
         }
         return this.hub.members()
             .stream()

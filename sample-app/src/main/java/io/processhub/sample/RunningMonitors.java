@@ -1,5 +1,7 @@
 package io.processhub.sample;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +73,13 @@ final class RunningMonitors {
 
     Optional<History> find(ChildKey key) {
         return Optional.ofNullable(this.running.get(key)).map(UptimeMonitor::exportState);
+    }
+
+    /** What these monitors found, but for those that do not run here, or not yet. */
+    Map<String, History> found(List<String> monitors) {
+        Map<String, History> found = new HashMap<>();
+        monitors.forEach((id) -> find(ChildKey.of(id)).ifPresent((history) -> found.put(id, history)));
+        return found;
     }
 
 }

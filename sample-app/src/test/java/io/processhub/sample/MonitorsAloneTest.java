@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.Role;
 import io.processhub.sample.UptimeMonitor.Args;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -32,6 +35,14 @@ class MonitorsAloneTest {
             assertThat(monitors.report("site").results()).extracting(CallResult::status).containsOnly(503);
             monitors.stop("site");
         }
+    }
+
+    @Test
+    void aMonitorThatIsHeldHereAndDoesNotRunYetIsNotSaidToHaveFoundNothing(@Autowired MonitorResults results,
+            @Autowired ProcessHubTemplate hub) {
+        Claim held = new Claim(hub.localMember().id(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        ChildSpec spec = ChildSpec.of("arriving", UptimeMonitor.TYPE, null);
+        assertThat(results.of(List.of(new ChildRecord(spec, 1, 1, List.of(held), 1, 0)))).isEmpty();
     }
 
 }
