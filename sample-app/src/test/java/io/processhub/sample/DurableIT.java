@@ -72,10 +72,10 @@ class DurableIT {
                         "--processhub.durability.initialize-schema=always")) {
             List<Node> nodes = cluster.start(2);
             StateIT.startMonitors(nodes.getFirst(), target);
-            Map<String, Long> known = StateIT.knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateIT.Known> known = StateIT.knownAfterCalls(target, nodes.getFirst());
             JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url));
-            known.forEach((monitor, calls) -> await()
-                .untilAsserted(() -> assertThat(keptCalls(jdbc, monitor)).as(monitor).isGreaterThanOrEqualTo(calls)));
+            known.forEach((monitor, before) -> await().untilAsserted(
+                    () -> assertThat(keptCalls(jdbc, monitor)).as(monitor).isGreaterThanOrEqualTo(before.calls())));
             killAll(nodes);
             List<Node> again = cluster.start(2);
             StateIT.assertKnown(again.getFirst(), known);

@@ -1,11 +1,13 @@
 package io.processhub.sample;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.sample.SampleCluster.Node;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +31,13 @@ class StateIT {
     @Test
     void whatMonitorsKeptSurvivesTheKillOfTheirMember() throws Exception {
         try (Target target = new Target();
-                SampleCluster cluster = new SampleCluster("kept", "--sample.checkpoint-interval=100ms")) {
+                SampleCluster cluster = new SampleCluster("kept", "--sample.checkpoint-interval=100ms",
+                        // the second kill does not wait for new backups
+                        "--processhub.cluster.backups=2")) {
             List<Node> nodes = cluster.start(3);
             startMonitors(nodes.getFirst(), target);
             Node victim = nodes.get(1);
-            Map<String, Long> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
             // what was known is kept when the next call has been made
             awaitCalls(target, 2);
             nodes.get(1).jvm().kill();
@@ -52,7 +56,7 @@ class StateIT {
                 SampleCluster cluster = new SampleCluster("moved", "--sample.checkpoint-interval=1d")) {
             List<Node> nodes = cluster.start(2);
             startMonitors(nodes.getFirst(), target);
-            Map<String, Long> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
             Node newcomer = cluster.start(1).getFirst();
             await().until(() -> SampleCluster.owners(newcomer).containsValue(newcomer.id()));
             assertKnown(newcomer, known);
@@ -72,13 +76,13 @@ class StateIT {
                         "--processhub.partition-tolerance.strategy=majority-quorum",
                         "--processhub.partition-tolerance.majority-quorum.initial-cluster-size=3")) {
             List<Node> nodes = cluster.start(3);
-            startMonitors(nodes.getFirst(), target);
+            startMonitors(nodes.getFirst(), target, MONITORS, INTERVAL.multipliedBy(2));
             knownAfterCalls(target, nodes.getFirst());
             Node frozen = nodes.get(2);
             frozen.jvm().pause();
             await().untilAsserted(
                     () -> assertThat(SampleCluster.owners(nodes.getFirst()).values()).doesNotContain(frozen.id()));
-            Map<String, Long> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
             awaitCalls(target, 2);
             frozen.jvm().resume();
             cluster.awaitMembers(3);
@@ -98,7 +102,7 @@ class StateIT {
                 SampleCluster cluster = new SampleCluster("struck", "--sample.checkpoint-interval=100ms")) {
             List<Node> nodes = cluster.start(2);
             startMonitors(nodes.getFirst(), target, many, Duration.ofSeconds(2));
-            Map<String, Long> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
             Node newcomer = cluster.start(1).getFirst();
             await().pollInterval(Duration.ofMillis(20))
                 .until(() -> nodes.getFirst()
@@ -139,31 +143,50 @@ class StateIT {
         });
     }
 
-    /** How often every monitor has called, when each has. */
-    static Map<String, Long> knownAfterCalls(Target target, Node asked) {
+    /**
+     * What a monitor knew at some time.
+     *
+     * @param calls how many it had made
+     * @param last when the last of them began
+     */
+    record Known(long calls, Instant last) {
+    }
+
+    /** What every monitor knows, when each has called. */
+    static Map<String, Known> knownAfterCalls(Target target, Node asked) {
         awaitCalls(target, 2);
-        Map<String, Long> known = new TreeMap<>();
-        await().untilAsserted(() -> {
-            known.clear();
-            for (int i = 0; i < MONITORS; i++) {
-                long calls = calls(asked, "m" + i);
-                assertThat(calls).isPositive();
-                known.put("m" + i, calls);
-            }
+        Map<String, Known> known = new TreeMap<>();
+        for (int i = 0; i < MONITORS; i++) {
+            Api.Answer report = report(asked, "m" + i);
+            known.put("m" + i,
+                    new Known(report.body().path("calls").asLong(), times(report).findFirst().orElseThrow()));
+        }
+        return known;
+    }
+
+    /** The first answer that comes from the monitor itself. */
+    private static Api.Answer report(Node asked, String monitor) {
+        return await().pollDelay(Duration.ZERO)
+            .until(() -> asked.api().get("/monitors/" + monitor),
+                    (answer) -> answer.status() == 200 && answer.body().path("answered").asBoolean());
+    }
+
+    private static Stream<Instant> times(Api.Answer report) {
+        return report.list("results").map((result) -> Instant.parse(result.path("time").asString()));
+    }
+
+    /**
+     * All that was known is known, wherever the monitors are by now. Later calls do not
+     * count: one that has lost its state would soon have as many again. A monitor tells
+     * of its last 20 only, so this is to be asked before it has made as many.
+     */
+    static void assertKnown(Node asked, Map<String, Known> known) {
+        known.forEach((monitor, before) -> {
+            Api.Answer report = report(asked, monitor);
+            long later = times(report).filter(before.last()::isBefore).count();
+            assertThat(report.body().path("calls").asLong() - later).as(report.text())
+                .isGreaterThanOrEqualTo(before.calls());
         });
-        return Map.copyOf(known);
-    }
-
-    private static long calls(Node asked, String monitor) {
-        Api.Answer answer = asked.api().get("/monitors/" + monitor);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.body().path("calls").asLong();
-    }
-
-    /** All that was known is known, wherever the monitors are by now. */
-    static void assertKnown(Node asked, Map<String, Long> known) {
-        known.forEach((monitor, calls) -> await()
-            .untilAsserted(() -> assertThat(calls(asked, monitor)).as(monitor).isGreaterThanOrEqualTo(calls)));
     }
 
 }
