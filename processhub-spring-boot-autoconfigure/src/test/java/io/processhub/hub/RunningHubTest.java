@@ -96,11 +96,12 @@ class RunningHubTest {
             assertThat(hubs.counts().comparisons()).as("states that were compared on another member").isPositive();
             assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
             this.recoveries.sort(null);
-            System.out.printf(
-                    "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most%n",
+            // in one piece, since other clusters log meanwhile
+            System.out.println(String.format(
+                    "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most",
                     tolerance, redundancy, this.events, this.customers.answers(), hubs.counts().comparisons(),
                     this.recoveries.size(), this.recoveries.get(this.recoveries.size() / 2).toMillis(),
-                    this.recoveries.getLast().toMillis());
+                    this.recoveries.getLast().toMillis()));
         }
     }
 
