@@ -68,7 +68,7 @@ final class BenchCluster implements AutoCloseable {
         arguments.addAll(List.of(more));
         List<String> jvm = new ArrayList<>(this.settings.jvm());
         jvm.addAll(this.subject.jvm());
-        MemberProcess member = MemberProcess.launch(jvm, this.subject.main(), arguments,
+        MemberProcess member = MemberProcess.launch(jvm, this.subject, arguments,
                 this.settings.logs().resolve(this.name + "-" + number + ".log"));
         this.launched.add(member);
         return member;

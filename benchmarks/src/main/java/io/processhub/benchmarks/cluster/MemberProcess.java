@@ -40,11 +40,12 @@ final class MemberProcess {
      * Starts a member, without waiting for it.
      * @param log takes what it logs
      */
-    static MemberProcess launch(List<String> jvm, Class<?> main, List<String> arguments, Path log) throws IOException {
+    static MemberProcess launch(List<String> jvm, Subject subject, List<String> arguments, Path log)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(jvm);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", subject.classPath(), subject.main().getName()));
         command.addAll(arguments);
         return new MemberProcess(new ProcessBuilder(command).redirectError(new File(log.toString())).start());
     }

@@ -1,10 +1,12 @@
 package io.processhub.benchmarks.cluster;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.benchmarks.member.MemberApplication;
@@ -27,6 +29,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
 
     private static final List<String> OF_PEERS = List.of("start", "ask", "idle", "kill", "join", "freeze");
 
+    private static final String LIBRARY = "processhub-spring-boot-autoconfigure";
+
     private static final String TOLERANCE = "--processhub.partition-tolerance.";
 
     private static final String HOT = "--processhub.migration.strategy=hot-swap";
@@ -34,23 +38,24 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     /**
      * Named so: a strategy of partition tolerance; {@code patient}, whose members bear
      * with long collections of each other; {@code hot-swap}, and with states
-     * {@code handover}; or a peer.
+     * {@code handover}; or a peer. {@code divergence@38d1d94} is a hub of that commit.
      */
     static Subject named(String name) {
-        return switch (name) {
+        String kind = name.split("@", 2)[0];
+        return switch (kind) {
             case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEERS);
             case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_PEERS);
             case "hot-swap" -> hub(name, "idle", List.of("join"), HOT);
             case "handover" ->
                 hub(name, "stateful", List.of("join", "sigterm"), HOT, "--processhub.migration.hot-swap.handover=true");
             case "patient" -> hub(name, "idle", Trial.USUAL, "--processhub.cluster.heartbeat-timeout=60s");
-            case "static-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + name,
+            case "static-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     TOLERANCE + "static-quorum.quorum-size=2");
-            case "majority-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + name,
+            case "majority-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     TOLERANCE + "majority-quorum.initial-cluster-size=3");
-            case "database" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + name,
+            case "database" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
-            default -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + name);
+            default -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
         };
     }
 
@@ -68,6 +73,25 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         catch (IOException | SQLException ex) {
             throw new IllegalStateException(ex);
         }
+    }
+
+    /**
+     * Ours, but with the library of another commit if the name has one. {@code run} has
+     * built it.
+     */
+    String classPath() {
+        String ours = System.getProperty("java.class.path");
+        String[] parts = this.name.split("@", 2);
+        if (parts.length == 1) {
+            return ours;
+        }
+        Path jar = Path.of("target", "commits", parts[1] + ".jar");
+        if (!Files.exists(jar) || !ours.contains(LIBRARY)) {
+            throw new IllegalArgumentException("no library for '" + this.name + "': start by benchmarks/run");
+        }
+        return Stream.of(ours.split(File.pathSeparator))
+            .map((entry) -> entry.contains(LIBRARY) ? jar.toString() : entry)
+            .collect(Collectors.joining(File.pathSeparator));
     }
 
     boolean isHub() {

@@ -7,10 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A line for what was measured, a column for of whom. The one named {@value #LIMIT} is
- * what the machine allows, and the others are compared with it.
+ * what the machine allows, and the others are compared with it. One that has a commit in
+ * its name is compared with today's, run by run.
  */
 final class Table {
 
@@ -56,7 +60,20 @@ final class Table {
         Figure limit = figures.get(LIMIT);
         String times = (limit == null || figure == limit) ? "" : ", " + number(figure.median() / limit.median()) + " ×";
         return "**" + number(figure.median()) + "** (" + number(figure.least()) + " – " + number(figure.most()) + "; "
-                + figure.samples().size() + ")" + times;
+                + figure.samples().size() + ")" + times + today(figure, figures.get(column.split("@", 2)[0]));
+    }
+
+    /** Run by run, since the speed of a machine changes less between neighbours. */
+    private static String today(Figure earlier, @Nullable Figure today) {
+        if (today == null || today == earlier || today.samples().size() != earlier.samples().size()
+                || earlier.least() <= 0) {
+            return "";
+        }
+        double[] ratios = IntStream.range(0, today.samples().size())
+            .mapToDouble((run) -> today.samples().get(run) / earlier.samples().get(run))
+            .toArray();
+        return ", today " + number(Figure.quantile(ratios, 0.5)) + " × (" + number(Figure.quantile(ratios, 0)) + " – "
+                + number(Figure.quantile(ratios, 1)) + ")";
     }
 
     /** Three digits that count. */
