@@ -15,7 +15,7 @@ public interface MigrationStrategy {
 
     /**
      * How many more children may begin to move away from this member now that it leaves;
-     * as many as ever, unless said otherwise.
+     * as many as ever, unless said otherwise. Cold and hot swap let at least 256 go.
      * @param moving children that are on their way
      * @param waiting children that still have to move
      */

@@ -1,7 +1,10 @@
 /**
- * <b>How does a call find its child?</b> {@link CallRoutes} names the member, as the view
- * knows it. That member may have given the child away: then {@link IncomingCalls} answers
- * who has it, and {@link CallLane} sends the call there, within its time limit.
+ * <b>How does a call find its child?</b> It waits in the child's {@link CallLane} until
+ * {@link CallRoutes} names a member: the one that has the active claim in this member's
+ * view. {@link CallLanes} sends it there. If that member has given the child away, its
+ * {@link IncomingCalls} returns the call and says who has it now. The call takes its old
+ * place in the lane and follows that hint: three times at once, then after 20 ms. While
+ * no member has the child it waits, until its time limit is over.
  *
  * <p>
  * <b>On the side of the caller</b>

@@ -10,10 +10,8 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.protocol.Agreement;
 import io.processhub.protocol.CallMessage;
-import io.processhub.protocol.Directory;
 import io.processhub.protocol.Effect;
 import io.processhub.protocol.Message;
-import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
 import io.processhub.protocol.VotingMessage;
 import io.processhub.registry.Introductions;
@@ -25,14 +23,6 @@ import org.jspecify.annotations.Nullable;
  * What one member of a hub does next. Hears signals, answers effects; has no thread,
  * clock or randomness of its own, so the same signals at the same times give the same
  * effects. Must be called by one thread at a time.
- *
- * <p>
- * When a member dies: the cluster reports its nodes without it
- * ({@link Signal.NodesChanged}), the {@link Directory} counts it among the gone,
- * {@link Reconciler} finds the rows whose claims it held and of which this member is now
- * an owner, and takes the claims with one batch of compare-and-sets
- * ({@link RegistryCommand.Take}). The answers put the new claims into the view, and
- * claims of this member that nothing runs under yet are started.
  */
 public final class HubCoordinator {
 

@@ -1,7 +1,20 @@
 /**
  * <b>How do children move?</b> {@link ColdSwap} stops a child, then builds it on its new
- * owner; {@link HotSwap} builds it there first. {@link Groups} says how many go at a
- * time. {@code coordination.Migration} asks them, and carries it out.
+ * owner; {@link HotSwap} builds it there first. {@code coordination.Migration} asks them,
+ * and carries it out.
+ *
+ * <p>
+ * <b>How many go at a time</b> each member decides for its own children, in
+ * {@code Migration.round}. Three limits meet there:
+ * <ol>
+ * <li>{@link io.processhub.MigrationStrategy#admit}: at most {@code max-concurrent-moves}
+ * are on their way, and the next ones go when two thirds of these have arrived
+ * ({@link Groups}).</li>
+ * <li>{@code MoveQueue.beginSlowly}: a target gets one child, and two more for each that
+ * runs there.</li>
+ * <li>None goes while parts of Hazelcast's maps move, for five seconds at most.</li>
+ * </ol>
+ * A member that leaves heeds the first limit only, and raises it to at least 256.
  */
 @NullMarked
 package io.processhub.migration;

@@ -13,7 +13,6 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.registry.RegistryView;
-import io.processhub.registry.Rumours;
 
 /**
  * What members tell each other. May be lost, delayed, repeated or overtaken; nothing

@@ -20,8 +20,10 @@
  * over that it may have confirmed.
  *
  * <p>
- * A member that has lost its quorum stops its children after a short grace, and decides
- * nothing until it has one again ({@code coordination.Reconciler}).
+ * A member that has lost its quorum says so after a short grace ({@link QuorumStatus}),
+ * refuses starts and stops, stops its children, and decides nothing
+ * ({@code coordination.Reconciler}). It keeps their claims: when it has a quorum again,
+ * it starts those that nobody has taken over.
  *
  * <p>
  * Begin with {@link QuorumProtocol}.

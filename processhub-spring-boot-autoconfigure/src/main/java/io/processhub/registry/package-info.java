@@ -6,7 +6,9 @@
  * <p>
  * A row changes by a {@link io.processhub.protocol.RegistryCommand} only, which the map
  * carries out where the row is. Any member may send one, and {@code coordination} and
- * this package do; what the row has to be for it, mostly an epoch, stands in it.
+ * this package do; what the row has to be for it, mostly an epoch, stands in it. Only
+ * when the parts of a split meet again does the map itself choose, of two rows, the newer
+ * one.
  *
  * <p>
  * Begin with {@link Registry}.

@@ -25,6 +25,7 @@
  * <li>{@link Wire}: from a value to bytes, and back</li>
  * <li>{@link ValueFormats}: finds the {@link ValueFormat} of a type; {@link RecordFormat}
  * for records, {@link Kinds} for those that have a number</li>
+ * <li>{@link RecordAccess}: from a record to the values of its fields, and back</li>
  * <li>{@link WireOutput}, {@link WireInput}, {@link SharedValues}: numbers and text</li>
  * <li>{@link WireType}: the numbers of what Hazelcast carries</li>
  * <li>{@link StateCommand}: commands to states</li>
