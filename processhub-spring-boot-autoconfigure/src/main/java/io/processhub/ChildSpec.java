@@ -39,7 +39,9 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
             throw new IllegalArgumentException(
                     "type of child '" + key + "': " + type + " (expected: the value of a @HubProcess annotation)");
         }
-        Values.requirePositive("shutdown of child '" + key + "'", shutdown);
+        if (!DEFAULT_SHUTDOWN.equals(shutdown)) {
+            Values.requirePositive("shutdown of child '" + key + "'", shutdown);
+        }
         tags = Values.sorted(tags);
         metadata = Values.sorted(metadata);
     }

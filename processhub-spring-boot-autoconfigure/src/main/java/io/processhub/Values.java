@@ -57,8 +57,11 @@ final class Values {
     }
 
     static Map<String, String> sorted(Map<String, String> values) {
+        if (values.isEmpty()) {
+            return Map.of();
+        }
         values.forEach((name, value) -> requireWellFormed(name, value));
-        return values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(values));
+        return Collections.unmodifiableMap(new TreeMap<>(values));
     }
 
     static Map<String, List<String>> sortedLists(Map<String, List<String>> values) {

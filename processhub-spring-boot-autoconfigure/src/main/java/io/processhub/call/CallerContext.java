@@ -48,17 +48,18 @@ public record CallerContext(ChildObserver observer, Map<String, Map<Object, Obje
 
     @Override
     public @Nullable Sending send(String hubId, ChildKey key, String method) {
-        Map<String, String> texts = new HashMap<>();
         Map<String, String> log = MDC.getCopyOfContextMap();
+        Map<Object, Object> objects = HAS_MORE ? PropagatedValues.capture() : Map.of();
+        Sending observed = this.observer.send(hubId, key, method);
+        if ((log == null || log.isEmpty()) && objects.isEmpty()) {
+            return observed;
+        }
+        Map<String, String> texts = new HashMap<>();
         if (log != null) {
             log.forEach((name, value) -> put(texts, LOG + name, value));
         }
-        Map<Object, Object> objects = HAS_MORE ? PropagatedValues.capture() : Map.of();
         objects.forEach((name, value) -> put(texts, TEXT + name, (value instanceof String text) ? text : null));
-        Sending observed = this.observer.send(hubId, key, method);
-        if (texts.isEmpty() && objects.isEmpty()) {
-            return observed;
-        }
+
         if (observed != null) {
             texts.putAll(observed.context());
         }

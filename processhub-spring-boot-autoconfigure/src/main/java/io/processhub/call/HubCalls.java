@@ -2,6 +2,7 @@ package io.processhub.call;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -147,11 +148,9 @@ public final class HubCalls implements ChildClient.Caller {
         ChildKey key = batch.calls().values().iterator().next().key();
         CallReplies replies = waitingFor(batch.number());
         if (batch.target().equals(this.routes.self())) {
-            List<IncomingCall> calls = batch.calls()
-                .entrySet()
-                .stream()
-                .map((entry) -> entry.getValue().toLocal(this.routes.self(), entry.getKey(), batch.round(), replies))
-                .toList();
+            List<IncomingCall> calls = new ArrayList<>(batch.calls().size());
+            batch.calls()
+                .forEach((number, call) -> calls.add(call.toLocal(this.routes.self(), number, batch.round(), replies)));
             this.incoming.receive(this.routes.self(), key, batch.number(), batch.round(), calls, replies);
         }
         else {
@@ -168,13 +167,10 @@ public final class HubCalls implements ChildClient.Caller {
             return;
         }
         long now = System.nanoTime();
+        List<CallMessage.Call> calls = new ArrayList<>(batch.calls().size());
+        batch.calls().forEach((number, call) -> calls.add(call.toMessage(number, now)));
         this.cluster.send(target,
-                new CallMessage.Calls(this.routes.self(), here, key, batch.number(), batch.round(),
-                        batch.calls()
-                            .entrySet()
-                            .stream()
-                            .map((entry) -> entry.getValue().toMessage(entry.getKey(), now))
-                            .toList()));
+                new CallMessage.Calls(this.routes.self(), here, key, batch.number(), batch.round(), calls));
     }
 
     /** These calls have reached nobody: they are sent again. */

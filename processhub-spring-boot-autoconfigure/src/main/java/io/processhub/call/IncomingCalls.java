@@ -89,14 +89,13 @@ public final class IncomingCalls {
     public void receive(CallMessage.Calls calls, CallReplies replies) {
         long now = System.nanoTime();
         this.lastHeard = now;
-        receive(calls.caller(), calls.key(), calls.batch(), calls.round(),
-                calls.calls()
-                    .stream()
-                    .map((call) -> new IncomingCall(calls.caller(), calls.key(), call.number(), calls.round(),
-                            call.method(), new IncomingArguments.Written(call.args(), this.json),
-                            now + call.millis() * 1_000_000, replies, call.context()))
-                    .toList(),
-                replies);
+        List<IncomingCall> incoming = new ArrayList<>(calls.calls().size());
+        for (CallMessage.Call call : calls.calls()) {
+            incoming.add(new IncomingCall(calls.caller(), calls.key(), call.number(), calls.round(), call.method(),
+                    new IncomingArguments.Written(call.args(), this.json), now + call.millis() * 1_000_000, replies,
+                    call.context()));
+        }
+        receive(calls.caller(), calls.key(), calls.batch(), calls.round(), incoming, replies);
     }
 
     /**

@@ -60,10 +60,13 @@ final class ClaimDecisions {
      * later.
      */
     void round() {
+        if (this.undecided.isEmpty()) {
+            return;
+        }
         Map<ChildKey, ChildRecord> rows = new LinkedHashMap<>(this.undecided);
         this.undecided.clear();
         List<ChildSpec> specs = rows.values().stream().map(ChildRecord::spec).toList();
-        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.state.owners(specs);
+        Map<ChildKey, List<Member>> owners = this.state.owners(specs);
         if (owners == null) {
             this.state.later(this.state.settings.retryDelay(), () -> this.state.work().soon(rows.keySet()));
             return;
@@ -102,7 +105,8 @@ final class ClaimDecisions {
         }
     }
 
-    private static int placeIn(List<Member> owners, MemberId member) {
+    /** Counted from 0; -1 if the member is none of them. */
+    static int placeIn(List<Member> owners, MemberId member) {
         for (int i = 0; i < owners.size(); i++) {
             if (owners.get(i).id().equals(member)) {
                 return i;
@@ -129,8 +133,8 @@ final class ClaimDecisions {
     }
 
     private void free(ChildRecord row) {
-        Instant due = this.state.now().minus(this.state.patience());
-        if (this.state.isEldest() && !this.state.calls.isBusy(row.key())) {
+        if (this.state.roles.hasGone(row) && this.state.isEldest() && !this.state.calls.isBusy(row.key())) {
+            Instant due = this.state.now().minus(this.state.patience());
             this.claims.gone(row)
                 .stream()
                 .filter((claim) -> !this.state.directory().departure(claim.member()).isAfter(due))

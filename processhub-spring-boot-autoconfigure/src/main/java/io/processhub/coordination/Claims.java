@@ -52,11 +52,7 @@ final class Claims {
         if (this.promotions.passOn(row, claim, owners)) {
             return;
         }
-        MemberId target = owners.stream()
-            .map(Member::id)
-            .filter((id) -> row.claimOf(id) == null)
-            .findFirst()
-            .orElse(null);
+        MemberId target = Roles.newcomer(row, owners);
         long epoch = (target == null) ? 0 : this.state.roles.epochToHand(row, claim.role(), target);
         if (target == null || epoch > 0) {
             transfer(row, claim, target, epoch);
@@ -64,8 +60,8 @@ final class Claims {
     }
 
     /**
-     * Gives a claim away. If it is of this member, its child has no thread, and gets none
-     * while the call is under way.
+     * Gives a claim away. If it is of this member, its child is not started again while
+     * the call is under way; it still runs only in a hot move without handover.
      */
     private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
         LocalChild child = this.state.children.get(row.key());

@@ -19,7 +19,6 @@ import io.processhub.protocol.Effect;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Outbox;
 import io.processhub.protocol.Signal;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Moves children of this member to others, a few at a time, as the migration strategy
@@ -64,15 +63,11 @@ final class Migration {
      * was to have it does not take it any more, it begins anew.
      */
     void want(ChildRecord row, Claim held, List<Member> owners) {
-        MemberId target = (this.state.roles.heir(row, held, owners) == null) ? newcomer(row, owners) : null;
+        MemberId target = (this.state.roles.heir(row, held, owners) == null) ? Roles.newcomer(row, owners) : null;
         if (isRetiring(row)) {
             this.moves.cancel(row.key());
         }
         this.moves.want(row.key(), target, this.state.isDraining() ? Instant.MAX : this.state.now());
-    }
-
-    private static @Nullable MemberId newcomer(ChildRecord row, List<Member> owners) {
-        return owners.stream().map(Member::id).filter((id) -> row.claimOf(id) == null).findFirst().orElse(null);
     }
 
     /**
@@ -80,7 +75,7 @@ final class Migration {
      * since somebody else could take it.
      */
     boolean isGivenAway(ChildRecord row, List<Member> owners) {
-        return isRetiring(row) && newcomer(row, owners) != null;
+        return isRetiring(row) && Roles.newcomer(row, owners) != null;
     }
 
     /**

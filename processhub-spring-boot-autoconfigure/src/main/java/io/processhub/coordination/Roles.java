@@ -118,8 +118,16 @@ final class Roles implements ChildrenHere {
 
     /** Whether replicas stand by, and none is active. */
     boolean lacksActive(ChildRecord row) {
-        return !row.isRemoved() && this.state.strategies.hasOneActive()
-                && live(row).stream().noneMatch((claim) -> claim.role() == Role.ACTIVE);
+        return !row.isRemoved() && this.state.strategies.hasOneActive() && !has(live(row), Role.ACTIVE);
+    }
+
+    private static boolean has(List<Claim> claims, Role role) {
+        for (Claim claim : claims) {
+            if (claim.role() == role) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -153,6 +161,9 @@ final class Roles implements ChildrenHere {
 
     /** Claims that can become active: those of owners first, then those of others. */
     private List<Claim> inOrder(List<Claim> claims, List<Member> owners) {
+        if (!has(claims, Role.PASSIVE)) {
+            return List.of();
+        }
         List<MemberId> order = new ArrayList<>(owners.stream().map(Member::id).toList());
         this.state.directory()
             .staying()
@@ -175,6 +186,9 @@ final class Roles implements ChildrenHere {
         Role others = this.state.strategies.role(Math.max(1, this.state.copies() - 1));
         if (!this.state.strategies.hasOneActive()) {
             return (others == Role.ACTIVE) ? others : held.role();
+        }
+        if (row.claims().size() < 2) {
+            return held.role();
         }
         List<MemberId> active = live(row).stream()
             .filter((claim) -> claim.role() == Role.ACTIVE)
@@ -200,13 +214,18 @@ final class Roles implements ChildrenHere {
         if (!lacksActive(row)) {
             return Role.PASSIVE;
         }
-        boolean first = owners.stream()
-            .map(Member::id)
-            .filter((id) -> row.claimOf(id) == null)
-            .findFirst()
-            .filter(this.state.self()::equals)
-            .isPresent();
+        boolean first = this.state.self().equals(newcomer(row, owners));
         return (first && successor(row, owners) == null) ? Role.ACTIVE : null;
+    }
+
+    /** The first owner that has no claim yet, null if all have one. */
+    static @Nullable MemberId newcomer(ChildRecord row, List<Member> owners) {
+        for (Member owner : owners) {
+            if (row.claimOf(owner.id()) == null) {
+                return owner.id();
+            }
+        }
+        return null;
     }
 
     @Override

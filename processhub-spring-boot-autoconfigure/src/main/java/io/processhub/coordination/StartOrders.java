@@ -109,7 +109,8 @@ final class StartOrders {
             if (owning.isEmpty()) {
                 this.state.outbox().failed(message.replyTo(), message.request(), nobody(this.state, spec.key()));
             }
-            else if (isOwnedHere(owning) || message.hops() >= MAX_HOPS && this.state.directory().self().isUp()) {
+            else if (ClaimDecisions.placeIn(owning, this.state.self()) >= 0
+                    || message.hops() >= MAX_HOPS && this.state.directory().self().isUp()) {
                 accept(message, spec);
             }
             else {
@@ -135,10 +136,6 @@ final class StartOrders {
     private boolean isAdmitted(List<ChildSpec> specs) {
         Member self = this.state.directory().self();
         return self.isUp() && specs.stream().allMatch(self::canRun);
-    }
-
-    private boolean isOwnedHere(List<Member> owning) {
-        return owning.stream().anyMatch((member) -> member.id().equals(this.state.self()));
     }
 
     private void accept(Message.StartChildren message, ChildSpec spec) {
@@ -240,9 +237,9 @@ final class StartOrders {
         }
         if (row.startId() == order.request) {
             List<Claim> live = this.state.roles.live(row);
-            live.stream()
-                .findFirst()
-                .ifPresent((claim) -> this.state.outbox().started(order.replyTo, order.request, row.key(), claim));
+            if (!live.isEmpty()) {
+                this.state.outbox().started(order.replyTo, order.request, row.key(), live.getFirst());
+            }
             return !live.isEmpty();
         }
         if (order.confirmed) {

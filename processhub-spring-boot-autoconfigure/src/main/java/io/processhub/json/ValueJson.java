@@ -226,12 +226,12 @@ public final class ValueJson {
      * @throws JacksonException if it does not fit the type
      */
     public @Nullable Object read(String json, Type type) {
-        return isNothing(type) ? null : this.mapper.readerFor(type(type)).readValue(json);
+        return isNothing(type) ? null : this.mapper.readValue(json, type(type));
     }
 
     /** The same from bytes. */
     public @Nullable Object read(byte[] json, Type type) {
-        return isNothing(type) ? null : this.mapper.readerFor(type(type)).readValue(json);
+        return isNothing(type) ? null : this.mapper.readValue(json, type(type));
     }
 
     /**

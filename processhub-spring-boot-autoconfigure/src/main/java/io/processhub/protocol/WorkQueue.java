@@ -1,5 +1,6 @@
 package io.processhub.protocol;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,8 +39,10 @@ public final class WorkQueue {
 
     /** Takes out the first ones. */
     public List<ChildKey> take(int most) {
-        List<ChildKey> taken = this.keys.stream().limit(most).toList();
-        forget(taken);
+        List<ChildKey> taken = new ArrayList<>();
+        while (taken.size() < most && !this.keys.isEmpty()) {
+            taken.add(this.keys.removeFirst());
+        }
         return taken;
     }
 

@@ -23,7 +23,18 @@ public final class LogText {
 
     /** Text as a part of one line. */
     public static String inLine(Object text) {
-        return escape(IN_LINE, text.toString());
+        String line = text.toString();
+        return isPlain(line) ? line : escape(IN_LINE, line);
+    }
+
+    /** Quicker than a pattern: the name of each child's thread comes here. */
+    private static boolean isPlain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Text that may have several lines. */

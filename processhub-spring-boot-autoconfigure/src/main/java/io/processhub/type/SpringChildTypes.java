@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -25,7 +26,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.ObjectFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -33,6 +33,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.JacksonModule;
 
 /**
@@ -52,7 +53,7 @@ public final class SpringChildTypes
 
     private final ConfigurableListableBeanFactory beans;
 
-    private final ObjectProvider<ChildSpecCustomizer> customizers;
+    private final Supplier<List<ChildSpecCustomizer>> customizers;
 
     private final ArgsJson args;
 
@@ -72,7 +73,8 @@ public final class SpringChildTypes
      */
     public SpringChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs, int maxMessageSize) {
         this.beans = beans;
-        this.customizers = beans.getBeanProvider(ChildSpecCustomizer.class);
+        this.customizers = SingletonSupplier
+            .of(() -> beans.getBeanProvider(ChildSpecCustomizer.class).orderedStream().toList());
         beans.registerResolvableDependency(ChildContext.class,
                 (ObjectFactory<ChildContext<?>>) SpringChildTypes::building);
         this.args = new ArgsJson(
@@ -236,7 +238,7 @@ public final class SpringChildTypes
     @Override
     public ChildSpec customize(ChildSpec spec) {
         ChildSpec altered = spec;
-        for (ChildSpecCustomizer customizer : this.customizers.orderedStream().toList()) {
+        for (ChildSpecCustomizer customizer : this.customizers.get()) {
             altered = customizer.customize(altered);
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {

@@ -1,8 +1,8 @@
 package io.processhub.hazelcast.delivery;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
@@ -38,7 +38,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     private List<Parcel> sent = List.of();
 
-    private List<Message> received = List.of();
+    private final List<Message> received = new ArrayList<>();
 
     private boolean heard;
 
@@ -98,7 +98,9 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
-        Wire.write(out, new Content(this.hubId, this.urgent, this.sent.stream().map(Parcel::bytes).toList()));
+        List<byte[]> messages = new ArrayList<>(this.sent.size());
+        this.sent.forEach((parcel) -> messages.add(parcel.bytes()));
+        Wire.write(out, new Content(this.hubId, this.urgent, messages));
     }
 
     @Override
@@ -106,13 +108,13 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         Content content = Wire.read(in, Content.class);
         this.hubId = content.hubId();
         this.urgent = content.urgent();
-        this.received = content.messages().stream().flatMap(Delivery::read).toList();
+        content.messages().forEach(this::read);
     }
 
     /** Messages may get lost, so one that only other versions know is left out. */
-    private static Stream<Message> read(byte[] message) {
+    private void read(byte[] message) {
         try {
-            return Stream.of(Wire.value(Message.class, message));
+            this.received.add(Wire.value(Message.class, message));
         }
         catch (RuntimeException ex) {
             String again = REPETITIONS.next(String.valueOf(ex.getMessage()), ex, System.nanoTime());
@@ -120,7 +122,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
                 log.warn("a message is left out that a member of another version has sent{}: {}", again,
                         ex.getMessage());
             }
-            return Stream.empty();
+
         }
     }
 

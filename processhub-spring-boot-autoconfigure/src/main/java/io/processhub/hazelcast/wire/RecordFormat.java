@@ -1,10 +1,5 @@
 package io.processhub.hazelcast.wire;
 
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.AccessibleObject;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 
@@ -18,48 +13,38 @@ import org.jspecify.annotations.Nullable;
 final class RecordFormat {
 
     private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassValue<>() {
-
         @Override
         protected ValueFormat<Object> computeValue(Class<?> type) {
             RecordFormat format = new RecordFormat(type);
             return new ValueFormat<>(format::write, format::read, () -> format.read(new WireInput(new byte[] { 1 })));
         }
-
     };
 
-    private final Field[] fields;
+    private final RecordComponent[] fields;
 
-    private final MethodHandle constructor;
+    private final ValueFormat<Object>[] formats;
 
+    private final RecordAccess access;
+
+    @SuppressWarnings("unchecked")
     private RecordFormat(Class<?> type) {
-        RecordComponent[] components = type.getRecordComponents();
-        this.fields = Arrays.stream(components).map(Field::of).toArray(Field[]::new);
-        Class<?>[] types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-        try {
-            Constructor<?> canonical = type.getDeclaredConstructor(types);
-            this.constructor = MethodHandles.lookup()
-                .unreflectConstructor(accessible(canonical))
-                .asSpreader(Object[].class, types.length)
-                .asType(MethodType.methodType(Object.class, Object[].class));
-        }
-        catch (ReflectiveOperationException ex) {
-            throw new IllegalStateException(type.getName(), ex);
-        }
+        this.fields = type.getRecordComponents();
+        this.formats = Arrays.stream(this.fields)
+            .map((field) -> ValueFormats.of(field.getGenericType()))
+            .toArray(ValueFormat[]::new);
+        this.access = RecordAccess.of(type);
     }
 
     static ValueFormat<Object> of(Class<?> type) {
         return FORMATS.get(type);
     }
 
-    private static <T extends AccessibleObject> T accessible(T member) {
-        member.setAccessible(true);
-        return member;
-    }
-
     private void write(WireOutput out, Object value) {
+        @Nullable Object[] values = new Object[this.formats.length];
+        this.access.read(value, values);
         int start = out.begin();
-        for (Field field : this.fields) {
-            field.format().write(out, field.of(value));
+        for (int i = 0; i < values.length; i++) {
+            this.formats[i].write(out, values[i]);
         }
         out.end(start);
     }
@@ -70,60 +55,16 @@ final class RecordFormat {
             return null;
         }
         WireInput part = in.next(size);
-        @Nullable Object[] values = new Object[this.fields.length];
+        @Nullable Object[] values = new Object[this.formats.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = part.isAtEnd() ? this.fields[i].missing() : this.fields[i].format().read(part);
+            values[i] = part.isAtEnd() ? missing(i) : this.formats[i].read(part);
         }
-        try {
-            return (Object) this.constructor.invokeExact(values);
-        }
-        catch (Throwable ex) {
-            throw unchecked(ex);
-        }
+        return this.access.create(values);
     }
 
-    private static RuntimeException unchecked(Throwable failure) {
-        return switch (failure) {
-            case RuntimeException ex -> ex;
-            case Error ex -> throw ex;
-            default -> new IllegalStateException(failure);
-        };
-    }
-
-    /**
-     * One component of a record.
-     *
-     * @param getter takes the record, answers the value
-     * @param nullable whether it may be null
-     */
-    private record Field(MethodHandle getter, ValueFormat<Object> format, boolean nullable) {
-
-        static Field of(RecordComponent component) {
-            try {
-                MethodHandle getter = MethodHandles.lookup()
-                    .unreflect(accessible(component.getAccessor()))
-                    .asType(MethodType.methodType(Object.class, Object.class));
-                return new Field(getter, ValueFormats.of(component.getGenericType()),
-                        component.getAnnotatedType().isAnnotationPresent(Nullable.class));
-            }
-            catch (IllegalAccessException ex) {
-                throw new IllegalStateException(component.toString(), ex);
-            }
-        }
-
-        @Nullable Object of(Object value) {
-            try {
-                return (Object) this.getter.invokeExact(value);
-            }
-            catch (Throwable ex) {
-                throw unchecked(ex);
-            }
-        }
-
-        @Nullable Object missing() {
-            return this.nullable ? null : this.format.empty().get();
-        }
-
+    private @Nullable Object missing(int field) {
+        boolean isNullable = this.fields[field].getAnnotatedType().isAnnotationPresent(Nullable.class);
+        return isNullable ? null : this.formats[field].empty().get();
     }
 
 }

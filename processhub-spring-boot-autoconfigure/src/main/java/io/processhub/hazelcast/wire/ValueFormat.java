@@ -29,6 +29,24 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
         return this.reader.apply(in);
     }
 
+    /**
+     * The same bytes, but a value that nearly all rows have is not taken apart and put
+     * together each time, and all share one instance of it.
+     */
+    ValueFormat<T> mostly(T usual) {
+        WireOutput written = new WireOutput();
+        write(written, usual);
+        byte[] bytes = written.toBytes();
+        return new ValueFormat<>((out, value) -> {
+            if (value == usual) {
+                out.raw(bytes);
+            }
+            else {
+                this.writer.accept(out, value);
+            }
+        }, (in) -> in.skips(bytes) ? usual : this.reader.apply(in), this.empty);
+    }
+
     /** Format of another type, whose values are written as those of this one. */
     <V> ValueFormat<V> as(Function<V, T> there, Function<T, V> back) {
         return new ValueFormat<>((out, value) -> this.writer.accept(out, there.apply(value)), (in) -> {

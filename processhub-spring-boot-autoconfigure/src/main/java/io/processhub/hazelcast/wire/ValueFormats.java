@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +17,10 @@ import java.util.Set;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.MemberId;
+import io.processhub.Placement;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the format of a type. */
@@ -41,7 +44,7 @@ final class ValueFormats {
             Map.entry(ChildKey.class, TEXT.as(ChildKey::value, ChildKey::new)),
             Map.entry(MemberId.class, TEXT.as(MemberId::value, SharedValues::memberId)),
             Map.entry(Json.class, TEXT.as(Json::text, Json::new)),
-            Map.entry(Object.class, TEXT.<Object>as(ValueFormats::json, Json::new)));
+            Map.entry(Object.class, TEXT.<Object>as(ValueFormats::json, Json::new).mostly(Json.NULL)));
 
     private ValueFormats() {
     }
@@ -72,8 +75,10 @@ final class ValueFormats {
     static ValueFormat<Object> of(Type type) {
         return (ValueFormat<Object>) switch (type) {
             case Class<?> known when KNOWN.containsKey(known) -> KNOWN.get(known);
-            case Class<?> time when time == Duration.class ->
-                RecordFormat.of(Time.class).as(Time::of, (read) -> ((Time) read).toDuration());
+            case Class<?> time when time == Duration.class -> RecordFormat.of(Time.class)
+                .as(Time::of, (read) -> ((Time) read).toDuration())
+                .mostly(ChildSpec.DEFAULT_SHUTDOWN);
+            case Class<?> place when place == Placement.class -> RecordFormat.of(place).mostly(Placement.ANYWHERE);
             case Class<?> kind when kind.isRecord() -> RecordFormat.of(kind);
             case Class<?> choice when choice.isEnum() -> choice(choice);
             case Class<?> family when family.isSealed() -> Kinds.of(family);
@@ -100,17 +105,22 @@ final class ValueFormats {
             return map(parts.getFirst(), parts.getLast());
         }
         ValueFormat<Collection<@Nullable Object>> list = list(parts.getFirst());
-        return (type == Set.class) ? list.as((Set<@Nullable Object> set) -> set, LinkedHashSet::new) : list;
+        return (type == Set.class) ? list.as((Set<@Nullable Object> set) -> set,
+                (read) -> read.isEmpty() ? Collections.emptySet() : new LinkedHashSet<>(read)) : list;
     }
 
     private static ValueFormat<Collection<@Nullable Object>> list(ValueFormat<Object> element) {
         return new ValueFormat<>((out, values) -> {
             out.count(values.size() + 1L);
-            values.forEach((value) -> element.write(out, value));
+            if (!values.isEmpty()) {
+                for (Object value : values) {
+                    element.write(out, value);
+                }
+            }
         }, (in) -> {
             int size = in.size();
-            if (size < 0) {
-                return null;
+            if (size <= 0) {
+                return (size < 0) ? null : Collections.emptyList();
             }
             @Nullable Object[] values = new Object[size];
             for (int i = 0; i < size; i++) {
@@ -123,10 +133,12 @@ final class ValueFormats {
     private static ValueFormat<?> map(ValueFormat<Object> key, ValueFormat<Object> value) {
         return new ValueFormat<Map<Object, @Nullable Object>>((out, values) -> {
             out.count(values.size() + 1L);
-            values.forEach((name, part) -> {
-                key.write(out, name);
-                value.write(out, part);
-            });
+            if (!values.isEmpty()) {
+                for (Map.Entry<Object, @Nullable Object> entry : values.entrySet()) {
+                    key.write(out, entry.getKey());
+                    value.write(out, entry.getValue());
+                }
+            }
         }, (in) -> {
             int size = in.size();
             if (size < 0) {

@@ -77,6 +77,16 @@ final class WireInput {
         return (int) size;
     }
 
+    /** Goes on after these bytes if they follow; answers whether they do. */
+    boolean skips(byte[] known) {
+        int after = this.position + known.length;
+        boolean follow = after <= this.end && Arrays.equals(this.bytes, this.position, after, known, 0, known.length);
+        if (follow) {
+            this.position = after;
+        }
+        return follow;
+    }
+
     /** What follows, and nothing after it. */
     WireInput next(int size) {
         int start = this.position;

@@ -51,6 +51,11 @@ final class WireOutput {
 
     void bytes(byte[] value) {
         count(value.length + 1L);
+        raw(value);
+    }
+
+    /** Without their size. */
+    void raw(byte[] value) {
         makeRoom(value.length);
         System.arraycopy(value, 0, this.bytes, this.size, value.length);
         this.size += value.length;

@@ -2,10 +2,13 @@ package io.processhub.hazelcast.wire;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
+import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Json;
 import io.processhub.LongRun;
 import io.processhub.MemberId;
 import io.processhub.Placement;
@@ -116,6 +119,15 @@ class WireFormatTest {
         assertThat(one.spec().type()).isSameAs(other.spec().type());
         assertThat(one.spec().tags()).isSameAs(other.spec().tags());
         assertThat(one.spec().metadata()).isSameAs(other.spec().metadata());
+        assertThat(one.spec().placement()).isSameAs(other.spec().placement());
+        assertThat(one.spec().shutdown()).isSameAs(other.spec().shutdown());
+    }
+
+    @Test
+    void whatOnlyBeginsLikeTheUsualComesBackAsItWas() {
+        ChildSpec spec = new ChildSpec(ChildKey.of("a"), "type", new Json("null "), Set.of(), Map.of(), null,
+                ChildSpec.DEFAULT_SHUTDOWN.plusNanos(1), new Placement(Map.of(), List.of("m")));
+        assertThat(Wire.value(ChildSpec.class, Wire.bytes(ChildSpec.class, spec))).isEqualTo(spec);
     }
 
     @Test
