@@ -11,8 +11,8 @@ import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
 
 /**
- * Measures clusters of three JVMs and a fourth. Runs of different subjects alternate, so
- * that whatever else the machine does meets all of them.
+ * Measures clusters of three JVMs and a fourth. Runs of different subjects alternate,
+ * forwards and backwards, so that whatever else the machine does meets all of them.
  */
 public final class ClusterBenchmark {
 
@@ -34,7 +34,8 @@ public final class ClusterBenchmark {
                 options.number("warmups"), options.number("per-call"));
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
-                for (String name : options.list("strategies")) {
+                List<String> names = options.list("strategies");
+                for (String name : (run % 2 == 0) ? names : names.reversed()) {
                     System.out.printf("run %d of %d: %d children, %s%n", run + 1, options.number("runs"), children,
                             name);
                     report.noteLoad();
