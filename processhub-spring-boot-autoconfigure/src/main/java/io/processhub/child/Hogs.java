@@ -30,6 +30,12 @@ final class Hogs implements Runnable {
 
     private final Map<Thread, Suspect> suspects = new HashMap<>();
 
+    /**
+     * Threads that ran at the last look. Most have ended by the next one, and finding
+     * their carriers is costly.
+     */
+    private final Map<Thread, ChildKey> seen = new HashMap<>();
+
     private volatile Map<ChildKey, String> found = Map.of();
 
     private int looks;
@@ -55,12 +61,14 @@ final class Hogs implements Runnable {
         long now = System.nanoTime();
         this.suspects.replaceAll((thread, suspect) -> look(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
+        this.seen.forEach((thread, key) -> suspect(key, thread, now));
+        this.seen.clear();
         if (this.looks++ % LOOKS == 0 && !Carriers.areIdle()) {
             // who waits keeps its carrier only if it is pinned, which hardly ever happens
             boolean all = Carriers.OF_JVM.areShort();
             this.threads.accept((key, thread) -> {
                 if ((all || thread.getState() == Thread.State.RUNNABLE) && !this.suspects.containsKey(thread)) {
-                    suspect(key, thread, now);
+                    this.seen.put(thread, key);
                 }
             });
         }

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -24,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -33,7 +34,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.ResolvableType;
-import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.JacksonModule;
 
 /**
@@ -53,7 +53,7 @@ public final class SpringChildTypes
 
     private final ConfigurableListableBeanFactory beans;
 
-    private final Supplier<List<ChildSpecCustomizer>> customizers;
+    private final ObjectProvider<ChildSpecCustomizer> customizers;
 
     private final ArgsJson args;
 
@@ -73,8 +73,7 @@ public final class SpringChildTypes
      */
     public SpringChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs, int maxMessageSize) {
         this.beans = beans;
-        this.customizers = SingletonSupplier
-            .of(() -> beans.getBeanProvider(ChildSpecCustomizer.class).orderedStream().toList());
+        this.customizers = beans.getBeanProvider(ChildSpecCustomizer.class);
         beans.registerResolvableDependency(ChildContext.class,
                 (ObjectFactory<ChildContext<?>>) SpringChildTypes::building);
         this.args = new ArgsJson(
@@ -237,8 +236,12 @@ public final class SpringChildTypes
      */
     @Override
     public ChildSpec customize(ChildSpec spec) {
+        // unlike the provider, the bean factory remembers that there are none
+        if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, ChildSpecCustomizer.class).length == 0) {
+            return spec;
+        }
         ChildSpec altered = spec;
-        for (ChildSpecCustomizer customizer : this.customizers.get()) {
+        for (ChildSpecCustomizer customizer : this.customizers.orderedStream().toList()) {
             altered = customizer.customize(altered);
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
@@ -308,6 +311,9 @@ public final class SpringChildTypes
 
         @Override
         public ResolvableType type() {
+            if (this.bean.getClass() == this.childType.type()) {
+                return this.childType.declared();
+            }
             ResolvableType actual = Instance.super.type();
             return (this.childType.type() == actual.resolve()) ? this.childType.declared() : actual;
         }
