@@ -10,15 +10,16 @@
  * <ul>
  * <li>what happens when a member dies or comes: the page of {@code coordination}</li>
  * <li>what a member does that loses its quorum: the page of {@code quorum}</li>
- * <li>who may change a child's row in the registry, and how:
- * {@code protocol.RegistryCommand}</li>
+ * <li>who may change a child's row in the registry, and how: the page of
+ * {@code registry}</li>
  * <li>how a call finds its child, also one that moves: the page of {@code call}</li>
  * <li>how many children move at a time: the page of {@code migration}</li>
  * <li>when a child is restarted, or parked ({@code FAILED} in the registry): the page of
  * {@code restart}</li>
  * <li>which thread runs what: the page of {@code hub}</li>
- * <li>a new field of a message: it comes last in its record in {@code protocol.Message};
- * the rules are on the page of {@code hazelcast.wire}</li>
+ * <li>a new field of a message: it comes last in its record in {@code protocol.Message}
+ * (or {@code VotingMessage}, {@code CallMessage}); the rules are on the page of
+ * {@code hazelcast.wire}</li>
  * <li>a new meter: the page of {@code metrics}</li>
  * <li>a random test that failed: {@code Seeds}, among the tests</li>
  * </ul>

@@ -3,8 +3,9 @@
  * {@link CallRoutes} names a member: the one that has the active claim in this member's
  * view. {@link CallLanes} sends it there. If that member has given the child away, its
  * {@link IncomingCalls} returns the call and says who has it now. The call takes its old
- * place in the lane and follows that hint: three times at once, then after 20 ms. While
- * no member has the child it waits, until its time limit is over.
+ * place in the lane and follows that hint, if it is newer than the view: three times at
+ * once, then after 20 ms. While no member has the child it waits, until its time limit is
+ * over.
  *
  * <p>
  * <b>On the side of the caller</b>

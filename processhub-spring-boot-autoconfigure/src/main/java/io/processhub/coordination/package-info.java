@@ -69,8 +69,8 @@
  * <p>
  * <b>Moves</b>
  * <ul>
- * <li>{@link Migration}, {@link MoveQueue}: children that leave this member.
- * {@link io.processhub.MigrationStrategy#admit} says how many at a time</li>
+ * <li>{@link Migration}, {@link MoveQueue}: children that leave this member. The page of
+ * {@code migration} says how many at a time</li>
  * <li>{@link Arrivals}: children that are about to come</li>
  * <li>{@link Rebalancing}: whether children move because members have come or gone</li>
  * </ul>
@@ -100,9 +100,9 @@
  * <p>
  * <b>Why children move as they do</b>
  * <ul>
- * <li>A newcomer gets nothing until its partitions of the maps have come, then one child,
- * and two more for each that runs there. What is given to it earlier waits for classes,
- * compilers and partitions, and runs nowhere meanwhile.</li>
+ * <li>A newcomer gets nothing until its partitions of the maps have come, or for five
+ * seconds, then one child, and two more for each that runs there. What is given to it
+ * earlier waits for classes, compilers and partitions, and runs nowhere meanwhile.</li>
  * <li>A child counts as moving until its new owner says that it runs, or for three
  * seconds: a JVM that has just started is slow.</li>
  * <li>A child whose bean cannot be built on the new owner has noticed nothing. It stays,

@@ -71,7 +71,7 @@ public final class HubMeters implements MeterBinder {
         }
     }
 
-    /** Counts what can be heard only. */
+    /** Counts events, which {@link MeteredHubs} hands on. */
     void hear(ProcessHubEvent.ChildTakenOver event) {
         this.takeovers.increment();
     }

@@ -1,7 +1,8 @@
 /**
- * <b>How does a hub fare, in figures?</b> A meter is added in {@link HubMeters}; one that
- * counts events hears of them through {@link MeteredHubs}. The table of all meters is in
- * {@code docs/operations.md}, and a test compares.
+ * <b>How does a hub fare, in figures?</b> A meter is added in one of the {@code bind}
+ * methods of {@link HubMeters}. One that counts events also needs a {@code hear} method
+ * there, and a listener for that kind of event in {@link MeteredHubs}. The table of all
+ * meters is in {@code docs/operations.md}, and {@code HubMetersTest} compares.
  *
  * <p>
  * <b>Meters</b>

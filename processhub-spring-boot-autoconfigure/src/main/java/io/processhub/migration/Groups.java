@@ -12,7 +12,7 @@ final class Groups {
      */
     private static final int LEAST_WHEN_LEAVING = 256;
 
-    /** Share of a group that may be on its way when the next ones go. */
+    /** One in so many of a group may be on its way when the next ones go. */
     private static final int REST = 3;
 
     private Groups() {

@@ -9,7 +9,7 @@
  * <ol>
  * <li>{@link io.processhub.MigrationStrategy#admit}: at most {@code max-concurrent-moves}
  * are on their way, and the next ones go when two thirds of these have arrived
- * ({@link Groups}).</li>
+ * ({@link Groups}). Children that are slow to stop do not count.</li>
  * <li>{@code MoveQueue.beginSlowly}: a target gets one child, and two more for each that
  * runs there.</li>
  * <li>None goes while parts of Hazelcast's maps move, for five seconds at most.</li>

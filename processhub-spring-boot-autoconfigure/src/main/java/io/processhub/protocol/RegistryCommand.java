@@ -97,7 +97,7 @@ public sealed interface RegistryCommand {
      * Gives a claim to another member, with the next epoch, in one step. A parked child
      * gets another try there.
      *
-     * @param member the holder, which has stopped the child
+     * @param member the holder; it has stopped the child, unless that moves hot
      * @param epoch epoch of its claim
      * @param target the new holder, which may be the same one; null if there is none,
      * then the claim is free
@@ -162,7 +162,7 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Reports how the replica of a claim fares, and changes its role if that is given.
+     * Says how a replica fares, and its role; with a higher incarnation, restarts it.
      */
     record Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation, @Nullable String error,
             @Nullable Role role) implements RegistryCommand {

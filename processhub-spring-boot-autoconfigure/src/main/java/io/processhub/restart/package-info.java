@@ -1,6 +1,7 @@
 /**
- * <b>What follows the end of an incarnation?</b> {@link RestartHistory} decides: a
- * restart after a delay, removal, or parking, which the registry shows as
+ * <b>What follows the end of an incarnation?</b> Unless it was told to stop, or has
+ * failed on its arrival and is passed on, {@link RestartHistory} decides: a restart after
+ * a delay, removal, or parking, which the registry shows as
  * {@link io.processhub.Claim.State#FAILED}. {@code coordination.Restarts} carries it out.
  *
  * <p>
