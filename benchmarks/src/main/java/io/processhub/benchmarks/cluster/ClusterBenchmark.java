@@ -40,7 +40,7 @@ public final class ClusterBenchmark {
                             name);
                     report.noteLoad();
                     if (!play(new Trial(report, settings, Subject.named(name), children), run)) {
-                        report.add("lives that failed", name, children, "", 1);
+                        report.add(Report.FAILED, name, children, "", 1);
                     }
                     report.write();
                 }

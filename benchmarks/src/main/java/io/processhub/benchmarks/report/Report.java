@@ -15,6 +15,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Figures as they come in, written as Markdown and JSON. */
 public final class Report {
 
+    /** The line that counts lives of clusters that did not come to their end. */
+    public static final String FAILED = "lives that failed";
+
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Path folder;
@@ -94,8 +97,8 @@ public final class Report {
         String load = (loads.length == 0) ? ""
                 : String.format(Locale.ROOT, "Load before each run: median %.1f, most %.1f. ",
                         Figure.quantile(loads, 0.5), Figure.quantile(loads, 1));
-        return this.machine.text() + "\n\n" + load
-                + "Median (least – most; runs), and how many times the limit it is.\n\n"
+        return this.machine.text() + "\n\n" + load + "Median (least – most; runs), and how many times the limit it is."
+                + " Beside another commit: today's figure divided by that one, run by run, if no life failed.\n\n"
                 + all.stream()
                     .collect(Collectors.groupingBy(Figure::table, LinkedHashMap::new, Collectors.toList()))
                     .values()

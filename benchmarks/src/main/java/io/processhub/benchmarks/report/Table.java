@@ -52,7 +52,7 @@ final class Table {
         return text.toString();
     }
 
-    private static String cell(Map<String, Figure> figures, String column) {
+    private String cell(Map<String, Figure> figures, String column) {
         Figure figure = figures.get(column);
         if (figure == null) {
             return "";
@@ -63,9 +63,13 @@ final class Table {
                 + figure.samples().size() + ")" + times + today(figure, figures.get(column.split("@", 2)[0]));
     }
 
-    /** Run by run, since the speed of a machine changes less between neighbours. */
-    private static String today(Figure earlier, @Nullable Figure today) {
-        if (today == null || today == earlier || today.samples().size() != earlier.samples().size()
+    /**
+     * Run by run, since the speed of a machine changes less between neighbours. After a
+     * life that failed, samples are no pairs.
+     */
+    private String today(Figure earlier, @Nullable Figure today) {
+        boolean arePairs = this.lines.keySet().stream().noneMatch((line) -> line.what().equals(Report.FAILED));
+        if (!arePairs || today == null || today == earlier || today.samples().size() != earlier.samples().size()
                 || earlier.least() <= 0) {
             return "";
         }
