@@ -5,7 +5,7 @@
  * {@link IncomingCalls} returns the call and says who has it now. The call takes its old
  * place in the lane and follows that hint, if it is newer than the view: three times at
  * once, then after 20 ms. While no member has the child it waits, until its time limit is
- * over.
+ * over; if the registry has no such child, it fails.
  *
  * <p>
  * <b>On the side of the caller</b>

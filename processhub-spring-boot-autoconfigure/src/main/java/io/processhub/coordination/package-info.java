@@ -5,13 +5,13 @@
  *
  * <p>
  * <b>When a member dies</b> the cluster reports its nodes without it
- * ({@code Signal.NodesChanged}), the {@code Directory} counts it among the gone, and
- * {@link Reconciler} looks at the rows whose claims it held. {@link ClaimDecisions} asks
- * who owns them now. Where that is this member, it takes the claim by a compare-and-set
- * ({@code RegistryCommand.Take}), or makes its replica that stands by the active one.
- * Under a quorum strategy the voters must grant that first, which they do when the lease
- * of the dead member is over. The answers put the new claims into the view, and the
- * children are started under them.
+ * ({@code Signal.NodesChanged}), {@code registry.Introductions} has the
+ * {@code protocol.Directory} count it among the gone, and {@link Reconciler} looks at the
+ * rows whose claims it held. {@link ClaimDecisions} asks who owns them now. Where that is
+ * this member, it takes the claim by a compare-and-set ({@code RegistryCommand.Take}), or
+ * makes its replica that stands by the active one. Under a quorum strategy the voters
+ * must grant that first, which they do when the lease of the dead member is over. The
+ * answers put the new claims into the view, and the children are started under them.
  *
  * <p>
  * Begin with {@link HubCoordinator}, then read {@link Reconciler}. Events only say which

@@ -125,7 +125,7 @@ final class HubRun {
         this.arbiter = new ArbiterCalls(arbiter, this::post);
         this.listener = listener;
         this.executor = Executors
-            .newThreadPerTaskExecutor(Thread.ofVirtual().name("processhub-" + this.hubId + "-answer").factory());
+            .newThreadPerTaskExecutor(Thread.ofVirtual().name("processhub-" + this.hubId + "-answer-", 1).factory());
         // what others answer to the life before must not be taken for answers to this one
         long firstNumber = number << NUMBERS_OF_A_LIFE;
         boolean arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();

@@ -11,8 +11,8 @@
  * if its type says that it computes ({@code child.Incarnation}).</li>
  * <li>Each call to a child has a thread of the same kind, by default one after the other
  * ({@code child.ChildMailbox}).</li>
- * <li>Whatever waits for a store or a bean has a virtual thread of its own, and so has
- * each answer to a caller.</li>
+ * <li>Whatever waits for a store or a bean has a virtual thread of its own, and so have
+ * each answer to a caller and each source of children.</li>
  * <li>Listeners hear of events on one virtual thread, in their order
  * ({@code event.EventQueue}); hooks have theirs ({@code event.HookLine}).</li>
  * <li>Hazelcast's threads bring messages, and carry out commands to rows.</li>

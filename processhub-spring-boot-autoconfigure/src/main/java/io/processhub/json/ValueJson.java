@@ -226,7 +226,8 @@ public final class ValueJson {
      * @throws JacksonException if it does not fit the type
      */
     public @Nullable Object read(String json, Type type) {
-        return isNothing(type) ? null : this.mapper.readValue(json, type(type));
+        boolean isNull = this.plain && type == Object.class && json.equals("null");
+        return (isNull || isNothing(type)) ? null : this.mapper.readValue(json, type(type));
     }
 
     /** The same from bytes. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this member may decide and run children: it may while its lease is valid, and
- * for a short grace after. Where no quorum is needed, it always may.
+ * for a short grace after, in which children wait in {@code isActive()}. Where no quorum
+ * is needed, it always may.
  */
 public final class QuorumStatus {
 

@@ -8,20 +8,21 @@
  * {@link io.processhub.protocol.RegistryCommand}. The map carries it out where the row
  * is, and does not ask who sent it: each command says what the row has to be.
  * <ul>
- * <li>The owner creates it, if there is none or only what a stop has left
- * ({@code coordination.StartOrders}).</li>
+ * <li>Whoever carries out a start, mostly the owner, creates it, if there is none or only
+ * what a stop has left ({@code coordination.StartOrders}). A start that has failed is
+ * withdrawn by its id.</li>
  * <li>The holder of a claim reports on it, completes it or gives it away, naming the
  * claim's epoch. So does whoever restarts it by hand, or frees it when its member is gone
  * ({@code coordination.Reconciler}, {@code Claims}, {@code Restarts}).</li>
- * <li>An owner takes a claim or promotes one, naming the row's epoch
- * ({@code coordination.Claims}, {@code Promotions}).</li>
+ * <li>An owner takes a claim, and a holder promotes its own or that of its heir, naming
+ * the row's epoch ({@code coordination.Claims}, {@code Promotions}).</li>
  * <li>Whoever is asked stops the child, or changes its spec with a higher revision
  * ({@code coordination.StopRequests}, {@link UpdateRequests}).</li>
  * <li>{@link MapCalls} restores rows that the map has lost, and {@link Synchronizer}
  * purges those of children that were stopped long ago.</li>
  * </ul>
- * Only when the parts of a split meet again does the map itself choose, of two rows, the
- * newer one.
+ * The map itself only loads durable rows, and keeps the newer of two when the parts of a
+ * split meet again.
  *
  * <p>
  * Begin with {@link Registry}.

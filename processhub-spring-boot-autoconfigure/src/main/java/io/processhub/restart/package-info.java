@@ -2,7 +2,8 @@
  * <b>What follows the end of an incarnation?</b> Unless it was told to stop, or has
  * failed on its arrival and is passed on, {@link RestartHistory} decides: a restart after
  * a delay, removal, or parking, which the registry shows as
- * {@link io.processhub.Claim.State#FAILED}. {@code coordination.Restarts} carries it out.
+ * {@link io.processhub.Claim.State#FAILED}. {@code coordination.LocalChild.exited} asks
+ * it, and {@code Restarts} carries it out.
  *
  * <p>
  * <b>A child is parked</b> when its {@link io.processhub.RestartPolicy} asks for a

@@ -87,8 +87,7 @@ public record ArgsJson(ValueJson json) {
      * @throws ChildTypes.InvalidArgsException if they do not fit
      */
     public @Nullable Object decode(Json json, ResolvableType type) {
-        boolean isNone = Json.NULL.equals(json) && type.toClass() == Object.class;
-        return isNone ? null : read(json.text(), DeclaredTypes.of(type));
+        return read(json.text(), DeclaredTypes.of(type));
     }
 
 }

@@ -236,7 +236,8 @@ public final class SpringChildTypes
      */
     @Override
     public ChildSpec customize(ChildSpec spec) {
-        // unlike the provider, the bean factory remembers that there are none
+        // most applications have none, and the provider would make and sort a stream for
+        // each child
         if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, ChildSpecCustomizer.class).length == 0) {
             return spec;
         }
@@ -311,9 +312,7 @@ public final class SpringChildTypes
 
         @Override
         public ResolvableType type() {
-            if (this.bean.getClass() == this.childType.type()) {
-                return this.childType.declared();
-            }
+
             ResolvableType actual = Instance.super.type();
             return (this.childType.type() == actual.resolve()) ? this.childType.declared() : actual;
         }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -170,6 +171,22 @@ class SpringChildTypesTest {
         assertThat(((Named) process).destroyed).isTrue();
         ChildProcess<?> untouched = other.process();
         assertThat(((Named) untouched).destroyed).isFalse();
+    }
+
+    @Test
+    void aChildIsOfItsOwnClassAlsoWhenSpringKnowsItsProxyAlready() {
+        try (var context = new AnnotationConfigApplicationContext()) {
+            BeanNameAutoProxyCreator proxies = new BeanNameAutoProxyCreator();
+            proxies.setBeanNames("proxied");
+            proxies.setProxyTargetClass(true);
+            context.getBeanFactory().addBeanPostProcessor(proxies);
+            context.registerBean("proxied", Idle.class);
+            context.refresh();
+            assertThat(context.getBean("proxied")).isNotExactlyInstanceOf(Idle.class);
+            SpringChildTypes types = new SpringChildTypes(context.getBeanFactory(), "default", List.of("default"),
+                    ValueJson.DEFAULT_MAX_SIZE);
+            assertThat(types.create(ChildSpec.of("a", "idle", null)).type().toClass()).isEqualTo(Idle.class);
+        }
     }
 
     @Test

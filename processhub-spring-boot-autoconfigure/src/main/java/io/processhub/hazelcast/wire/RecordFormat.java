@@ -20,7 +20,7 @@ final class RecordFormat {
         }
     };
 
-    private final RecordComponent[] fields;
+    private final boolean[] nullable;
 
     private final ValueFormat<Object>[] formats;
 
@@ -28,8 +28,12 @@ final class RecordFormat {
 
     @SuppressWarnings("unchecked")
     private RecordFormat(Class<?> type) {
-        this.fields = type.getRecordComponents();
-        this.formats = Arrays.stream(this.fields)
+        RecordComponent[] fields = type.getRecordComponents();
+        this.nullable = new boolean[fields.length];
+        for (int i = 0; i < fields.length; i++) {
+            this.nullable[i] = fields[i].getAnnotatedType().isAnnotationPresent(Nullable.class);
+        }
+        this.formats = Arrays.stream(fields)
             .map((field) -> ValueFormats.of(field.getGenericType()))
             .toArray(ValueFormat[]::new);
         this.access = RecordAccess.of(type);
@@ -63,8 +67,7 @@ final class RecordFormat {
     }
 
     private @Nullable Object missing(int field) {
-        boolean isNullable = this.fields[field].getAnnotatedType().isAnnotationPresent(Nullable.class);
-        return isNullable ? null : this.formats[field].empty().get();
+        return this.nullable[field] ? null : this.formats[field].empty().get();
     }
 
 }
