@@ -132,7 +132,10 @@ class HubMetersTest {
 
     /** Prometheus adds units and kinds to the names of meters. */
     private static String documented(String name) {
-        return DOCUMENTED.stream().filter(name::startsWith).max(Comparator.comparingInt(String::length)).orElse(name);
+        return DOCUMENTED.stream()
+            .filter((meter) -> name.matches(meter + "(_seconds|_bytes)?(_total|_count|_sum|_max|_bucket)?"))
+            .max(Comparator.comparingInt(String::length))
+            .orElse(name);
     }
 
     /** First column of the table of meters. */

@@ -118,10 +118,13 @@ class EurekaTest {
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
                 assertThat(hub.members()).hasSize(MEMBERS);
                 assertThat(owners(hub)).hasSize(CHILDREN).isEqualTo(owners(hubs.getFirst()));
+                // whose application is up first has all children until the others take
+                // theirs
+                assertThat(owners(hub).values().stream().distinct()).hasSize(MEMBERS);
             }));
             assertThat(TWICE).isEmpty();
             Map<String, String> owners = owners(hubs.getFirst());
-            assertThat(owners.values().stream().distinct()).hasSize(MEMBERS);
+
             members.stream()
                 .map((member) -> member.getBean(Caller.class))
                 .forEach((caller) -> await().atMost(Duration.ofSeconds(30))
