@@ -6,7 +6,7 @@
  * How the hub does it is in the packages below: {@code coordination} decides what a
  * member does next, {@code quorum} whether it may, {@code hub} carries it out,
  * {@code child} runs children. Whoever wants to know, or to change, one thing begins
- * here:
+ * here; the page of a package is its {@code package-info}:
  * <ul>
  * <li>what happens when a member dies or comes: the page of {@code coordination}</li>
  * <li>what a member does that loses its quorum: the page of {@code quorum}</li>
@@ -21,7 +21,7 @@
  * (or {@code VotingMessage}, {@code CallMessage}); the rules are on the page of
  * {@code hazelcast.wire}</li>
  * <li>a new meter: the page of {@code metrics}</li>
- * <li>a random test that failed: {@code Seeds}, among the tests</li>
+ * <li>a random test that failed: {@code Seeds}, in this package of the tests</li>
  * </ul>
  *
  * <p>

@@ -127,7 +127,7 @@ final class Migration {
         }
     }
 
-    /** Begins as many moves as the strategy admits. */
+    /** Begins as many moves as the strategy admits and their targets can take. */
     void round() {
         if (!this.state.isDraining() && this.state.now().isBefore(this.calmAt)) {
             return;

@@ -17,8 +17,8 @@ import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the incarnations of this member's children: restarts, parks and removes them as
- * their policies say.
+ * Follows the incarnations of this member's children: restarts them when their policies
+ * say so, and tells of those that are parked.
  */
 final class Restarts {
 

@@ -14,9 +14,10 @@
  * answers put the new claims into the view, and the children are started under them.
  *
  * <p>
- * Begin with {@link HubCoordinator}, then read {@link Reconciler}. Events only say which
- * children to look at; what is done follows from comparing what should run with what
- * does.
+ * The <em>owner</em> of a child should run it, says the distribution strategy; its
+ * <em>holder</em> has the claim. Begin with {@link HubCoordinator}, then read
+ * {@link Reconciler}. Events only say which children to look at; what is done follows
+ * from comparing what should run with what does.
  *
  * <p>
  * <b>The middle</b>

@@ -5,10 +5,10 @@
  * <p>
  * <b>Which thread runs what</b>
  * <ul>
- * <li>{@link HubLoop}, one thread of the machine, owns the state of the hub, decides, and
- * never blocks. Strategies are asked on it, so they must not block either.</li>
- * <li>Each child has a thread for its {@code run}: a virtual one, or one of the machine
- * if its type says that it computes ({@code child.Incarnation}).</li>
+ * <li>{@link HubLoop}, one platform thread, owns the state of the hub, decides, and never
+ * blocks. Strategies are asked on it, so they must not block either.</li>
+ * <li>Each child has a thread for its {@code run}: a virtual one, or a platform thread if
+ * its type says that it computes ({@code child.Incarnation}).</li>
  * <li>Each call to a child has a thread of the same kind, by default one after the other
  * ({@code child.ChildMailbox}).</li>
  * <li>Whatever waits for a store or a bean has a virtual thread of its own, and so have
@@ -17,8 +17,8 @@
  * ({@code event.EventQueue}); hooks have theirs ({@code event.HookLine}).</li>
  * <li>Hazelcast's threads bring messages, and carry out commands to rows.</li>
  * <li>Time limits of calls, the measuring of load, and the watches (over children that do
- * not end, carriers, Hazelcast and the start of the application) have small threads of
- * the machine, so that they work while children compute.</li>
+ * not end, carriers, Hazelcast and the start of the application) have small platform
+ * threads, so that they work while children compute.</li>
  * </ul>
  *
  * <p>

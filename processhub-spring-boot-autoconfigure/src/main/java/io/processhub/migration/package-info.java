@@ -7,14 +7,15 @@
  * <b>How many go at a time</b> each member decides for its own children, in
  * {@code Migration.round}. Three limits meet there:
  * <ol>
- * <li>{@link io.processhub.MigrationStrategy#admit}: at most {@code max-concurrent-moves}
- * are on their way, and the next ones go when two thirds of these have arrived
- * ({@link Groups}). Children that are slow to stop do not count.</li>
- * <li>{@code MoveQueue.beginSlowly}: a target gets one child, and two more for each that
- * runs there.</li>
- * <li>None goes while parts of Hazelcast's maps move, for five seconds at most.</li>
+ * <li>{@link io.processhub.MigrationStrategy#admit}. With both of ours at most
+ * {@code max-concurrent-moves} are on their way, and the next ones go when two thirds of
+ * these have arrived ({@link Groups}). Children that are slow to stop do not count.</li>
+ * <li>{@code MoveQueue.beginSlowly}: a target gets one child, and two more for each of
+ * this member's that has arrived, or is not waited for any more.</li>
+ * <li>None goes while partitions of Hazelcast's maps move, for five seconds at most.</li>
  * </ol>
- * A member that leaves heeds the first limit only, and raises it to at least 256.
+ * A member that leaves heeds {@code admitLeaving} only, by which ours let at least 256
+ * go.
  */
 @NullMarked
 package io.processhub.migration;

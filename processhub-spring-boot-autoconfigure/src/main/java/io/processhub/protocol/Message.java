@@ -157,7 +157,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         }
     }
 
-    /** Children that were prepared run at the sender now. */
+    /** Children that were given to the sender run there now. */
     record Arrived(MemberId member, List<ChildKey> keys) implements Message {
 
         public Arrived {

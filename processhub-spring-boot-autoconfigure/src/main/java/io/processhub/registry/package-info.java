@@ -12,8 +12,9 @@
  * what a stop has left ({@code coordination.StartOrders}). A start that has failed is
  * withdrawn by its id.</li>
  * <li>The holder of a claim reports on it, completes it or gives it away, naming the
- * claim's epoch. So does whoever restarts it by hand, or frees it when its member is gone
- * ({@code coordination.Reconciler}, {@code Claims}, {@code Restarts}).</li>
+ * claim's epoch. Whoever restarts it by hand, or frees it when its member is gone, names
+ * that epoch, too ({@code coordination.Reconciler}, {@code Claims},
+ * {@code Restarts}).</li>
  * <li>An owner takes a claim, and a holder promotes its own or that of its heir, naming
  * the row's epoch ({@code coordination.Claims}, {@code Promotions}).</li>
  * <li>Whoever is asked stops the child, or changes its spec with a higher revision

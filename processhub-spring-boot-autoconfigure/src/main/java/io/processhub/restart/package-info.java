@@ -3,7 +3,8 @@
  * failed on its arrival and is passed on, {@link RestartHistory} decides: a restart after
  * a delay, removal, or parking, which the registry shows as
  * {@link io.processhub.Claim.State#FAILED}. {@code coordination.LocalChild.exited} asks
- * it, and {@code Restarts} carries it out.
+ * it, {@code Restarts} starts the child again, and {@code Reconciler} writes it into the
+ * row.
  *
  * <p>
  * <b>A child is parked</b> when its {@link io.processhub.RestartPolicy} asks for a
