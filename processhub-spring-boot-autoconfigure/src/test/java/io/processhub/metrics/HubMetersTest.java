@@ -133,7 +133,7 @@ class HubMetersTest {
     /** Prometheus adds units and kinds to the names of meters. */
     private static String documented(String name) {
         return DOCUMENTED.stream()
-            .filter((meter) -> name.matches(meter + "(_seconds|_bytes)?(_total|_count|_sum|_max|_bucket)?"))
+            .filter((meter) -> name.matches(meter + "(_active)?(_seconds|_bytes)?(_total|_count|_sum|_max|_bucket)?"))
             .max(Comparator.comparingInt(String::length))
             .orElse(name);
     }
