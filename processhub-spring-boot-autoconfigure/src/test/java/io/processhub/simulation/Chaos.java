@@ -394,11 +394,20 @@ final class Chaos {
         }
         if (this.operates) {
             this.simulation.alive().forEach((node) -> node.cordon(false));
-            // whoever ends a pause has heard of it
-            this.simulation.run(Duration.ofSeconds(1));
-            any(this.simulation.alive()).signal(new Signal.PauseMoves(false));
+            this.simulation.settle(true, this::resumeMoves);
         }
-        this.simulation.settle(true);
+        else {
+            this.simulation.settle(true);
+        }
+    }
+
+    /**
+     * Whoever ends a pause has to have heard of it, also from a member that was frozen or
+     * cut off.
+     */
+    private void resumeMoves() {
+        this.simulation.run(Duration.ofSeconds(15));
+        any(this.simulation.alive()).signal(new Signal.PauseMoves(false));
     }
 
     private void live(int actions) {

@@ -776,6 +776,12 @@ final class Simulation {
      * have been lost
      */
     void settle(boolean resized) {
+        settle(resized, () -> {
+        });
+    }
+
+    /** The same, with something that an operator does when all are together again. */
+    void settle(boolean resized, Runnable whenWhole) {
         this.network.lossy(false);
         this.arbiter.calm();
         if (this.moods != null) {
@@ -788,6 +794,7 @@ final class Simulation {
             run(Duration.ofSeconds(15));
             regainQuorum();
         }
+        whenWhole.run();
         if (this.failingStarts > 0) {
             restartParked();
         }
