@@ -129,6 +129,10 @@ final class SimNode {
         this.children.clear();
     }
 
+    boolean hasNoChildren() {
+        return this.children.isEmpty();
+    }
+
     boolean isWithoutHub() {
         return this.withoutHub;
     }

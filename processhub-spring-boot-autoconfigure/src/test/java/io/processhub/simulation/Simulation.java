@@ -391,7 +391,8 @@ final class Simulation {
         if (node.isWorking()) {
             throw new AssertionError(node.name() + " left with children: " + node.running());
         }
-        if (this.keepsNodes && this.scheduler.chance(0.5)) {
+        // a child that does not stop keeps its hub, unless the JVM ends
+        if (this.keepsNodes && this.scheduler.chance(0.5) && node.hasNoChildren()) {
             node.dismissHub();
             return;
         }

@@ -165,7 +165,13 @@ final class FaultScripts {
             for (int i = 0; i < times; i++) {
                 trial.split(Refusal.DROP, groups);
                 Trial.hold(cut);
-                trial.heal();
+                // sides that have parted look for each other only now and then
+                if (i == 0) {
+                    trial.heal();
+                }
+                else {
+                    trial.open();
+                }
                 Trial.hold(open);
             }
         };
