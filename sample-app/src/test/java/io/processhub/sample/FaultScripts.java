@@ -11,6 +11,8 @@ import io.processhub.sample.Fault.Script;
 import io.processhub.sample.Links.Refusal;
 import io.processhub.sample.Links.Way;
 
+import static org.awaitility.Awaitility.await;
+
 /** What faults do. Members are named by age: 0 is the eldest of five. */
 final class FaultScripts {
 
@@ -166,12 +168,10 @@ final class FaultScripts {
                 trial.split(Refusal.DROP, groups);
                 Trial.hold(cut);
                 // sides that have parted look for each other only now and then
-                if (i == 0) {
-                    trial.heal();
-                }
-                else {
-                    trial.open();
-                }
+                await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> trial.cluster.links.hits() > 0);
+                trial.heal();
                 Trial.hold(open);
             }
         };

@@ -100,11 +100,6 @@ final class Trial {
     /** Ends what happens to links, after making sure that something did. */
     void heal() throws IOException {
         assertThat(this.cluster.links.hits()).as("packets that the fault has hit").isPositive();
-        open();
-    }
-
-    /** The same, whether anything was hit or not. */
-    void open() throws IOException {
         this.cluster.links.heal();
         this.healed = System.nanoTime();
     }
