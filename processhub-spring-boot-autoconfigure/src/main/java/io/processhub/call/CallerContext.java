@@ -59,7 +59,6 @@ public record CallerContext(ChildObserver observer, Map<String, Map<Object, Obje
             log.forEach((name, value) -> put(texts, LOG + name, value));
         }
         objects.forEach((name, value) -> put(texts, TEXT + name, (value instanceof String text) ? text : null));
-
         if (observed != null) {
             texts.putAll(observed.context());
         }

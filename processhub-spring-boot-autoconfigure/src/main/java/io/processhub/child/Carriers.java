@@ -88,7 +88,7 @@ public final class Carriers {
 
     private void watch() {
         AtomicBoolean answered = ask();
-        boolean wentOn = true;
+        boolean ranBefore = true;
         while (!isOver()) {
             try {
                 Thread.sleep(INTERVAL);
@@ -96,13 +96,13 @@ public final class Carriers {
                 if (goOn) {
                     answered = ask();
                 }
-                boolean goesOn = goOn || moving;
+                boolean ranNow = goOn || moving;
                 moving = false;
                 // One look also sees a collection of garbage, or a busy machine. A
                 // carrier that was lent for that would stay, and compete with the others,
                 // while there is work.
-                adapt(goesOn || wentOn);
-                wentOn = goesOn;
+                adapt(ranNow || ranBefore);
+                ranBefore = ranNow;
                 this.looks.forEach(Runnable::run);
             }
             catch (InterruptedException ex) {

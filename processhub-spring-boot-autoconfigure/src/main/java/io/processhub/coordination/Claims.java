@@ -52,7 +52,7 @@ final class Claims {
         if (this.promotions.passOn(row, claim, owners)) {
             return;
         }
-        MemberId target = Roles.newcomer(row, owners);
+        MemberId target = Roles.ownerWithoutClaim(row, owners);
         long epoch = (target == null) ? 0 : this.state.roles.epochToHand(row, claim.role(), target);
         if (target == null || epoch > 0) {
             transfer(row, claim, target, epoch);

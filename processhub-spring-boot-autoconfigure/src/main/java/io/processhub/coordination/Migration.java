@@ -63,7 +63,8 @@ final class Migration {
      * was to have it does not take it any more, it begins anew.
      */
     void want(ChildRecord row, Claim held, List<Member> owners) {
-        MemberId target = (this.state.roles.heir(row, held, owners) == null) ? Roles.newcomer(row, owners) : null;
+        MemberId target = (this.state.roles.heir(row, held, owners) == null) ? Roles.ownerWithoutClaim(row, owners)
+                : null;
         if (isRetiring(row)) {
             this.moves.cancel(row.key());
         }
@@ -75,7 +76,7 @@ final class Migration {
      * since somebody else could take it.
      */
     boolean isGivenAway(ChildRecord row, List<Member> owners) {
-        return isRetiring(row) && Roles.newcomer(row, owners) != null;
+        return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null;
     }
 
     /**

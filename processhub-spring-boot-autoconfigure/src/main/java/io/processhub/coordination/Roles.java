@@ -214,12 +214,12 @@ final class Roles implements ChildrenHere {
         if (!lacksActive(row)) {
             return Role.PASSIVE;
         }
-        boolean first = this.state.self().equals(newcomer(row, owners));
+        boolean first = this.state.self().equals(ownerWithoutClaim(row, owners));
         return (first && successor(row, owners) == null) ? Role.ACTIVE : null;
     }
 
     /** The first owner that has no claim yet, null if all have one. */
-    static @Nullable MemberId newcomer(ChildRecord row, List<Member> owners) {
+    static @Nullable MemberId ownerWithoutClaim(ChildRecord row, List<Member> owners) {
         for (Member owner : owners) {
             if (row.claimOf(owner.id()) == null) {
                 return owner.id();

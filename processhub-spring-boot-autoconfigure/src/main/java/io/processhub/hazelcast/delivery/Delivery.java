@@ -122,7 +122,6 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
                 log.warn("a message is left out that a member of another version has sent{}: {}", again,
                         ex.getMessage());
             }
-
         }
     }
 
