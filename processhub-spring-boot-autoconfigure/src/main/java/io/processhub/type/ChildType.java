@@ -23,9 +23,10 @@ import org.springframework.core.ResolvableType;
  * @param beanName bean that is built for each incarnation
  * @param type its class, as far as it is known before one is built
  * @param declared the same with its type parameters, which a bean method may know
+ * @param argsType what {@code A} of its {@code ChildProcess<A>} stands for
  * @param beans where the bean is defined
  */
-record ChildType(String name, String beanName, Class<?> type, ResolvableType declared,
+record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans) {
 
     /**
@@ -58,7 +59,8 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                     + " has several constructors, and none of them is" + " the one that Spring is to call.",
                     "Annotate one of them with @Autowired.");
         }
-        return new ChildType(name, beanName, type, declared(beanName, type, beans), beans);
+        ResolvableType declared = declared(beanName, type, beans);
+        return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans);
     }
 
     private static boolean isBuiltByConstructor(BeanDefinition definition) {
@@ -82,9 +84,8 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         return (declared.resolve() == type) ? declared : ResolvableType.forClass(type);
     }
 
-    /** What {@code A} of its {@code ChildProcess<A>} stands for. */
-    ResolvableType argsType() {
-        return ResolvableType.forType(DeclaredTypes.of(this.declared.as(ChildProcess.class).getGeneric(0)));
+    private static ResolvableType argsTypeOf(ResolvableType declared) {
+        return ResolvableType.forType(DeclaredTypes.of(declared.as(ChildProcess.class).getGeneric(0)));
     }
 
     /** Whether its beans may have state. */
