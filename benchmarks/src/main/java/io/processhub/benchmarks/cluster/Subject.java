@@ -76,11 +76,21 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     }
 
     /**
-     * Ours, but with the library of another commit if the name has one. {@code run} has
+     * Ours. That of a hub is without Ignite, whose provider of caches Hazelcast would
+     * find, and has the library of another commit if the name has one: {@code run} has
      * built it.
      */
     String classPath() {
         String ours = System.getProperty("java.class.path");
+        if (!isHub()) {
+            return ours;
+        }
+        return Stream.of(withLibrary(ours).split(File.pathSeparator))
+            .filter((entry) -> !new File(entry).getName().matches("(ignite|cache-api)-.*\\.jar"))
+            .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private String withLibrary(String ours) {
         String[] parts = this.name.split("@", 2);
         if (parts.length == 1) {
             return ours;
