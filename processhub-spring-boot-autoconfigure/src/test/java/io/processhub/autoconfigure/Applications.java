@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import javax.sql.DataSource;
-
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ProcessHubTemplate;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -77,6 +76,12 @@ final class Applications implements AutoCloseable {
             return database;
         }
 
+    }
+
+    /** Starts one that its caller closes. */
+    static ConfigurableApplicationContext run(SpringApplicationBuilder application, String... properties) {
+        return application.web(WebApplicationType.NONE)
+            .run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
     }
 
 }

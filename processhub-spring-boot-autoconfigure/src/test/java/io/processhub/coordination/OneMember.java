@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -31,7 +30,6 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.registry.RegistryView;
 import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator of member a, told by the test what happens. Keeps what it wants done
@@ -52,7 +50,7 @@ public final class OneMember {
 
     private boolean heard = true;
 
-    private final Map<ChildKey, ChildRecord> map = new TreeMap<>();
+    private final PlayedMap map = new PlayedMap();
 
     private final List<Effect> effects = new ArrayList<>();
 
@@ -157,7 +155,7 @@ public final class OneMember {
 
     /** A row, in the map and in the view. */
     public void learns(ChildRecord row) {
-        this.map.put(row.key(), row);
+        this.map.put(row);
         hear(new Message.Rows(List.of(row)));
     }
 
@@ -248,13 +246,13 @@ public final class OneMember {
             Claim claim = new Claim(member.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
             rows.add(new ChildRecord(spec(i), 10, 1, List.of(claim), 7, 0));
         }
-        rows.forEach((row) -> this.map.put(row.key(), row));
+        rows.forEach(this.map::put);
         hear(new Message.Rows(rows));
     }
 
     /** The map has a row that this member does not know. */
     void inMap(ChildRecord row) {
-        this.map.put(row.key(), row);
+        this.map.put(row);
     }
 
     /** Runs children on this member. */
@@ -270,23 +268,8 @@ public final class OneMember {
     /** The map carries out calls, and answers. */
     List<Effect.CallMap> answerMap() {
         List<Effect.CallMap> calls = take(Effect.CallMap.class);
-        calls.forEach(this::answer);
+        calls.forEach((call) -> hear(this.map.answer(call)));
         return calls;
-    }
-
-    private void answer(Effect.CallMap call) {
-        List<@Nullable ChildRecord> rows = new ArrayList<>();
-        for (RegistryCommand command : call.commands()) {
-            ChildRecord row = command.apply(this.map.get(command.key()));
-            rows.add(row);
-            if (row == null) {
-                this.map.remove(command.key());
-            }
-            else {
-                this.map.put(command.key(), row);
-            }
-        }
-        hear(new Signal.MapAnswered(call.call(), rows));
     }
 
     /** What this member sent to itself arrives. */
@@ -324,11 +307,7 @@ public final class OneMember {
     }
 
     ChildRecord inMap(ChildSpec spec) {
-        ChildRecord row = this.map.get(spec.key());
-        if (row == null) {
-            throw new AssertionError(spec.key() + " is not in the map");
-        }
-        return row;
+        return this.map.row(spec);
     }
 
     /** The claim of a child in the map. */

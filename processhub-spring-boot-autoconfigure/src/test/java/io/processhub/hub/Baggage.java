@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 
+import io.processhub.json.SampleTypes;
 import io.processhub.json.ValueSamples;
 
 /** Many of the {@link ValueSamples} in one value, and one that needs a module. */
@@ -35,12 +36,12 @@ record Baggage(String text, char character, long whole, float fraction, double t
         LocalDate date, LocalTime time, LocalDateTime dateTime, OffsetTime offsetTime, OffsetDateTime offsetDateTime,
         ZonedDateTime secondHour, Year year, YearMonth yearMonth, MonthDay monthDay, DayOfWeek day, ZoneId zone,
         UUID id, URI address, Locale locale, Currency currency, Optional<String> optional,
-        Optional<ValueSamples.Limit> absent, OptionalLong optionalLong, Set<UUID> set,
-        List<Map<String, List<BigDecimal>>> nested, Map<LocalDate, ValueSamples.Limit> byDate,
-        SortedMap<Integer, String> sorted, Map<String, Object> anything, ValueSamples.Unit ambiguous,
-        ValueSamples.Pair<ValueSamples.Limit, List<ValueSamples.Unit>> generic, ValueSamples.Tree recursive,
-        List<ValueSamples.Step> steps, List<ValueSamples.Shape> shapes, ValueSamples.Isin wrapped,
-        ValueSamples.Customer customer, ValueSamples.Settings settings, Money money) {
+        Optional<SampleTypes.Limit> absent, OptionalLong optionalLong, Set<UUID> set,
+        List<Map<String, List<BigDecimal>>> nested, Map<LocalDate, SampleTypes.Limit> byDate,
+        SortedMap<Integer, String> sorted, Map<String, Object> anything, SampleTypes.Unit ambiguous,
+        SampleTypes.Pair<SampleTypes.Limit, List<SampleTypes.Unit>> generic, SampleTypes.Tree recursive,
+        List<SampleTypes.Step> steps, List<SampleTypes.Shape> shapes, SampleTypes.Isin wrapped,
+        SampleTypes.Customer customer, SampleTypes.Settings settings, Money money) {
 
     static Baggage full() {
         return new Baggage(ValueSamples.TEXT, ValueSamples.CHARACTER, ValueSamples.LONG, ValueSamples.FLOAT,

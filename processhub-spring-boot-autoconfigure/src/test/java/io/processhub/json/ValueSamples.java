@@ -26,8 +26,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Collections;
 import java.util.Currency;
 import java.util.EnumMap;
 import java.util.List;
@@ -43,10 +41,26 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.processhub.json.SampleTypes.Card;
+import io.processhub.json.SampleTypes.Circle;
+import io.processhub.json.SampleTypes.Customer;
+import io.processhub.json.SampleTypes.Dot;
+import io.processhub.json.SampleTypes.Isin;
+import io.processhub.json.SampleTypes.Limit;
+import io.processhub.json.SampleTypes.Mail;
+import io.processhub.json.SampleTypes.Market;
+import io.processhub.json.SampleTypes.Nothing;
+import io.processhub.json.SampleTypes.OrderId;
+import io.processhub.json.SampleTypes.Pair;
+import io.processhub.json.SampleTypes.Settings;
+import io.processhub.json.SampleTypes.Shape;
+import io.processhub.json.SampleTypes.Side;
+import io.processhub.json.SampleTypes.Square;
+import io.processhub.json.SampleTypes.Step;
+import io.processhub.json.SampleTypes.Ticker;
+import io.processhub.json.SampleTypes.Tree;
+import io.processhub.json.SampleTypes.Unit;
+import io.processhub.json.SampleTypes.Wait;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
@@ -246,209 +260,6 @@ public final class ValueSamples {
         catch (IllegalAccessException ex) {
             throw new AssertionError(ex);
         }
-    }
-
-    public record Limit(BigDecimal amount) {
-    }
-
-    record OrderId(UUID id) {
-    }
-
-    record Ticker(String code) {
-    }
-
-    /** Its text is for people. */
-    record Market(String code, ZoneId zone) {
-
-        @Override
-        public String toString() {
-            return this.code;
-        }
-
-    }
-
-    record Card(String number) {
-
-        @Override
-        public String toString() {
-            return "…" + this.number.substring(2);
-        }
-
-    }
-
-    public record Pair<A extends @Nullable Object, B extends @Nullable Object>(A first, B second) {
-    }
-
-    public record Tree(String name, List<Tree> children) {
-    }
-
-    record Nothing() {
-    }
-
-    public record Isin(@JsonValue String text) {
-
-        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        public Isin {
-        }
-
-    }
-
-    enum Side {
-
-        BID, ASK
-
-    }
-
-    /** Two constants look the same to people. */
-    public enum Unit {
-
-        MONTH, MINUTE;
-
-        @Override
-        public String toString() {
-            return "m";
-        }
-
-    }
-
-    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-    public sealed interface Step {
-
-    }
-
-    record Mail(String to) implements Step {
-    }
-
-    record Wait(Duration time, BigDecimal price) implements Step {
-    }
-
-    /** Says nothing to Jackson. */
-    public sealed interface Shape {
-
-    }
-
-    sealed interface Round extends Shape {
-
-    }
-
-    record Circle(BigDecimal radius) implements Round {
-    }
-
-    record Square(Shape inscribed) implements Shape {
-    }
-
-    enum Dot implements Round {
-
-        SMALL, LARGE
-
-    }
-
-    public static final class Customer {
-
-        private final String name;
-
-        private final BigDecimal balance;
-
-        @JsonCreator
-        Customer(@JsonProperty("name") String name, @JsonProperty("balance") BigDecimal balance) {
-            this.name = name;
-            this.balance = balance;
-        }
-
-        public String getName() {
-            return this.name;
-        }
-
-        public BigDecimal getBalance() {
-            return this.balance;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Customer customer && customer.name.equals(this.name)
-                    && customer.balance.equals(this.balance);
-        }
-
-        @Override
-        public int hashCode() {
-            return this.name.hashCode();
-        }
-
-    }
-
-    public static final class Settings {
-
-        private int retries;
-
-        private boolean open;
-
-        public int getRetries() {
-            return this.retries;
-        }
-
-        public void setRetries(int retries) {
-            this.retries = retries;
-        }
-
-        public boolean isOpen() {
-            return this.open;
-        }
-
-        public void setOpen(boolean open) {
-            this.open = open;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Settings settings && settings.retries == this.retries && settings.open == this.open;
-        }
-
-        @Override
-        public int hashCode() {
-            return this.retries;
-        }
-
-    }
-
-    /** Nothing of these would arrive. */
-    static Stream<Object> refused() {
-        BitSet bits = new BitSet();
-        bits.set(3);
-        return Stream.of(bits, new Secret("x"), Collections.singletonList(new Secret("y")), new Sealed("z"));
-    }
-
-    static final class Secret {
-
-        final String text;
-
-        Secret(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public String toString() {
-            return this.text;
-        }
-
-    }
-
-    /** Shows something, and cannot be given it. */
-    static final class Sealed {
-
-        private final String text;
-
-        Sealed() {
-            this("");
-        }
-
-        Sealed(String text) {
-            this.text = text;
-        }
-
-        public int getLength() {
-            return this.text.length();
-        }
-
     }
 
 }

@@ -33,7 +33,7 @@ final class Ageing {
     private int calls;
 
     private Ageing() {
-        this.simulation.forgetAfter(RETENTION);
+        this.simulation.setup().forgetAfter(RETENTION);
         this.eldest = this.simulation.join();
         this.simulation.join();
         this.youngest = this.simulation.join();

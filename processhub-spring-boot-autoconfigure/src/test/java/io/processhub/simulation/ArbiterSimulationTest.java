@@ -59,7 +59,7 @@ class ArbiterSimulationTest {
         Stage stage = new Stage(1, new DatabaseArbiter(Duration.ofMinutes(10)));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());
-        stage.simulation().split(List.of(stage.b()), 9000, 9100);
+        stage.simulation().sides().split(List.of(stage.b()), 9000, 9100);
         stage.a().side().remove(stage.b());
         stage.awaitActive(key, stage.c());
         stage.simulation().crashUnseen(stage.a());
@@ -104,7 +104,7 @@ class ArbiterSimulationTest {
             Stage stage = new Stage(i, ARBITER);
             stage.pass(11 * i);
             SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(i % 3);
-            stage.simulation().split(List.of(one), 1, 2);
+            stage.simulation().sides().split(List.of(one), 1, 2);
             stage.pass(3000);
             assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + i)
                 .filteredOn((node) -> node.quorum().held())
@@ -130,7 +130,7 @@ class ArbiterSimulationTest {
         Stage stage = new Stage(1, ARBITER);
         SimArbiter arbiter = stage.simulation().arbiter();
         arbiter.cut(stage.b(), Duration.ofSeconds(3));
-        stage.simulation().split(List.of(stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.await("struck off", () -> stage.a().quorum().required() == 2 && !stage.b().quorum().held());
         stage.pass(500);
         arbiter.failOver();

@@ -28,7 +28,7 @@ class BackOnTheOtherSideTest {
         Stage stage = new Stage(1, tolerance);
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
-        stage.simulation().split(List.of(stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.join();
         stage.simulation().kill(stage.c());
         stage.simulation().succeed(stage.c(), stage.b());
@@ -54,7 +54,7 @@ class BackOnTheOtherSideTest {
         stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
-        stage.simulation().split(List.of(stage.a(), stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.a(), stage.b()), 5, 10);
         stage.join();
         stage.join();
         stage.pass(3000);
@@ -77,7 +77,7 @@ class BackOnTheOtherSideTest {
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
         List.of(d, e).forEach(stage.simulation()::kill);
-        stage.simulation().split(List.of(stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.pass(3000);
         stage.a().signal(new Signal.ResetClusterSize(3));
         stage.awaitActive(key, stage.a());
@@ -97,7 +97,7 @@ class BackOnTheOtherSideTest {
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
         List.of(stage.c(), d, e).forEach(stage.simulation()::kill);
-        stage.simulation().split(List.of(stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.pass(3000);
         stage.a().signal(new Signal.ResetClusterSize(2));
         stage.pass(1000);
@@ -116,10 +116,10 @@ class BackOnTheOtherSideTest {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             ChildKey key = stage.child(stage.b(), stage.a());
             stage.run(key, stage.b());
-            stage.simulation().split(List.of(stage.a(), stage.c()), 5, 10);
+            stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
             stage.awaitActive(key, stage.a());
             stage.simulation().kill(stage.c());
-            stage.simulation().setClocks(Duration.ofMinutes(2));
+            stage.simulation().setup().setClocks(Duration.ofMinutes(2));
             stage.simulation().succeed(stage.c(), stage.b());
             stage.pass(10_000);
         });

@@ -1,15 +1,10 @@
 package io.processhub.simulation;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
-import io.processhub.ChildKey;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
@@ -18,17 +13,15 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.protocol.Message;
-import io.processhub.protocol.Signal;
 import io.processhub.redundancy.Replication;
 import io.processhub.synchronization.Gossip;
 import org.jspecify.annotations.Nullable;
 
-/** A life full of trouble: faults and calls at random moments, overlapping each other. */
+/**
+ * Kinds of lives full of trouble: faults and calls at random moments, overlapping each
+ * other.
+ */
 final class Chaos {
-
-    private static final List<ChildKey> KEYS = IntStream.range(0, 12).mapToObj((i) -> ChildKey.of("k" + i)).toList();
-
-    private static final int ACTIONS = 30;
 
     private static final List<MigrationStrategy> MOVES = List.of(new ColdSwap(5), hotSwap(true), hotSwap(false));
 
@@ -38,22 +31,7 @@ final class Chaos {
     private static final RedundancyStrategy STANDBY_EVERYWHERE = new Replication(Replication.Factor.CLUSTER_SIZE,
             Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE);
 
-    private final Simulation simulation;
-
-    private final Random random;
-
-    private boolean operates;
-
-    private boolean secludes;
-
-    private boolean stops;
-
-    private boolean changes;
-
-    private Chaos(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        this.simulation = new Simulation(seed, bug, tolerance);
-        this.simulation.moveBy(MOVES.get((int) (seed % MOVES.size())));
-        this.random = this.simulation.scheduler().random();
+    private Chaos() {
     }
 
     /**
@@ -73,17 +51,17 @@ final class Chaos {
 
     /** Runs one seed in which children are given other arguments amid everything else. */
     static int changing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (chaos) -> {
-            chaos.changes = true;
-            chaos.play();
+        return run(seed, bug, tolerance, (life) -> {
+            life.withChanges();
+            life.play();
         });
     }
 
     /** Runs one seed in which many children are stopped amid everything else. */
     static int stopping(long seed, @Nullable Bug bug) {
-        return run(seed, bug, new Divergence(), (chaos) -> {
-            chaos.stops = true;
-            chaos.play();
+        return run(seed, bug, new Divergence(), (life) -> {
+            life.withStops();
+            life.play();
         });
     }
 
@@ -97,9 +75,9 @@ final class Chaos {
 
     /** Runs one seed in which news spread as a strategy says. */
     static int spreading(long seed, PartitionToleranceStrategy tolerance, SynchronizationStrategy strategy) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.spreadBy(strategy);
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.simulation().setup().spreadBy(strategy);
+            life.play();
         });
     }
 
@@ -108,9 +86,9 @@ final class Chaos {
      * in the end every child is where the eldest wants it.
      */
     static int differing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (chaos) -> {
-            chaos.simulation.differ();
-            chaos.play();
+        return run(seed, bug, tolerance, (life) -> {
+            life.simulation().setup().differ();
+            life.play();
         });
     }
 
@@ -120,9 +98,9 @@ final class Chaos {
      * @return how many calls of the application were answered
      */
     static int live(long seed, int actions, SynchronizationStrategy strategy) {
-        return run(seed, null, new Divergence(), (chaos) -> {
-            chaos.simulation.spreadBy(strategy);
-            chaos.live(actions);
+        return run(seed, null, new Divergence(), (life) -> {
+            life.simulation().setup().spreadBy(strategy);
+            life.live(actions);
         });
     }
 
@@ -131,10 +109,10 @@ final class Chaos {
      * and are told to rebalance, amid everything else.
      */
     static int operating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.operates = true;
-            chaos.simulation.replicateBy(redundancy);
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.withOperators();
+            life.simulation().setup().replicateBy(redundancy);
+            life.play();
         });
     }
 
@@ -143,25 +121,18 @@ final class Chaos {
      * for all or for some, amid everything else.
      */
     static int arbitrating(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.troubleArbiter();
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.mishaps().troubleArbiter();
+            life.play();
         });
     }
 
     /** The same, and now and then the database forgets whom it has struck off. */
     static int failingOver(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.troubleArbiter();
-            chaos.failOver();
-            chaos.play();
-        });
-    }
-
-    private void failOver() {
-        this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(10_000)), () -> {
-            this.simulation.failOver();
-            failOver();
+        return run(seed, null, tolerance, (life) -> {
+            life.mishaps().troubleArbiter();
+            life.mishaps().failOver();
+            life.play();
         });
     }
 
@@ -170,28 +141,9 @@ final class Chaos {
      * end.
      */
     static int fightBeforeArbiter(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.troubleArbiter();
-            chaos.fight();
-        });
-    }
-
-    private void troubleArbiter() {
-        this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(4000)), () -> {
-            Duration duration = Duration.ofMillis(this.random.nextInt(8000));
-            SimNode node = any(this.simulation.alive());
-            switch (this.random.nextInt(5)) {
-                case 0 -> {
-                    this.simulation.note("arbiter away " + duration);
-                    this.simulation.arbiter().away(duration);
-                }
-                case 1, 2 -> {
-                    this.simulation.note("arbiter cut from " + node.name() + " " + duration);
-                    this.simulation.arbiter().cut(node, duration);
-                }
-                default -> this.simulation.arbiter().slow(this.random.nextBoolean());
-            }
-            troubleArbiter();
+        return run(seed, null, tolerance, (life) -> {
+            life.mishaps().troubleArbiter();
+            life.fight();
         });
     }
 
@@ -200,9 +152,9 @@ final class Chaos {
      * amid everything else.
      */
     static int secluding(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.secludes = true;
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.withSeclusions();
+            life.play();
         });
     }
 
@@ -211,14 +163,15 @@ final class Chaos {
      * late, some after the goodbye.
      */
     static int parting(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
+        return run(seed, null, tolerance, (life) -> {
             // a goodbye that is lost looks like a crash of a member that is still there
-            chaos.simulation.network().reliable();
-            chaos.simulation.keepNodes();
-            chaos.simulation.network()
-                .weather((from, to, message) -> (message instanceof Message.Hello && chaos.random.nextInt(3) == 0)
-                        ? Duration.ofMillis(chaos.random.nextInt(3000)) : Duration.ZERO);
-            chaos.play();
+            life.simulation().network().reliable();
+            life.simulation().keepNodes();
+            life.simulation()
+                .network()
+                .weather((from, to, message) -> (message instanceof Message.Hello && life.random().nextInt(3) == 0)
+                        ? Duration.ofMillis(life.random().nextInt(3000)) : Duration.ZERO);
+            life.play();
         });
     }
 
@@ -227,30 +180,7 @@ final class Chaos {
      * children are started anew, before the stops are repeated or after.
      */
     static int renewing(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, Chaos::renew);
-    }
-
-    private void renew() {
-        int members = 2 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.meet();
-        this.simulation.client()
-            .start(this.simulation.alive().getFirst(), KEYS.stream().map(Simulation::spec).toList());
-        for (int i = 0; i < 10; i++) {
-            this.simulation.run(Duration.ofSeconds(1 + this.random.nextInt(12)));
-            List<ChildKey> keys = some();
-            this.simulation.network().loseAnswers(0.5);
-            stop(any(this.simulation.alive()), keys);
-            this.simulation.run(Duration.ofMillis(100 + this.random.nextInt(3000)));
-            this.simulation.network().loseAnswers(0);
-            List<ChildKey> stopped = keys.stream().filter(this.simulation::isStopped).toList();
-            SimNode node = any(this.simulation.alive());
-            this.simulation.note("start anew at " + node.name() + " " + stopped);
-            this.simulation.client().startAnew(node, stopped.stream().map(Simulation::spec).toList());
-        }
-        this.simulation.settle(false);
+        return run(seed, null, tolerance, RandomLife::renew);
     }
 
     private static MigrationStrategy hotSwap(boolean handover) {
@@ -263,10 +193,10 @@ final class Chaos {
      */
     static long handover(long seed) {
         long[] continuations = { 0 };
-        run(seed, null, new Divergence(), (chaos) -> {
-            chaos.simulation.moveBy(hotSwap(true));
-            chaos.play();
-            continuations[0] = chaos.simulation.memory().continuations();
+        run(seed, null, new Divergence(), (life) -> {
+            life.simulation().setup().moveBy(hotSwap(true));
+            life.play();
+            continuations[0] = life.simulation().memory().continuations();
         });
         return continuations[0];
     }
@@ -275,10 +205,10 @@ final class Chaos {
      * Runs one seed in which many children cannot be started, and go to another member.
      */
     static int relocating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy strategy) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.replicateBy(strategy);
-            chaos.simulation.failStarts();
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.simulation().setup().replicateBy(strategy);
+            life.simulation().setup().failStarts();
+            life.play();
         });
     }
 
@@ -287,10 +217,10 @@ final class Chaos {
      * be.
      */
     static int awaiting(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.client().awaitBuilt();
-            chaos.simulation.failStarts();
-            chaos.play();
+        return run(seed, null, tolerance, (life) -> {
+            life.simulation().client().awaitBuilt();
+            life.simulation().setup().failStarts();
+            life.play();
         });
     }
 
@@ -298,21 +228,21 @@ final class Chaos {
      * Runs one seed in which strategies throw now and then; collects which methods did.
      */
     static int moody(long seed, PartitionToleranceStrategy tolerance, Set<String> thrown) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.spoil(thrown);
+        return run(seed, null, tolerance, (life) -> {
+            life.simulation().setup().spoil(thrown);
             if (seed % 2 == 0) {
-                chaos.simulation.spreadBy(new Gossip());
+                life.simulation().setup().spreadBy(new Gossip());
             }
-            chaos.play();
+            life.play();
         });
     }
 
     /** Runs one seed in which children have replicas. */
     static int replicating(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
-        return run(seed, bug, tolerance, (chaos) -> {
-            chaos.simulation.replicateBy(strategy);
-            chaos.play();
+        return run(seed, bug, tolerance, (life) -> {
+            life.simulation().setup().replicateBy(strategy);
+            life.play();
         });
     }
 
@@ -322,24 +252,24 @@ final class Chaos {
      */
     static long promotions(long seed, PartitionToleranceStrategy tolerance) {
         long[] promotions = { 0 };
-        run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.replicateBy(WARM_STANDBY);
-            chaos.play();
-            promotions[0] = chaos.simulation.memory().promotions();
+        run(seed, null, tolerance, (life) -> {
+            life.simulation().setup().replicateBy(WARM_STANDBY);
+            life.play();
+            promotions[0] = life.simulation().memory().promotions();
         });
         return promotions[0];
     }
 
     /** Runs one seed in which members fight for the active role of two children. */
     static int fightForRoles(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (chaos) -> {
-            chaos.simulation.replicateBy(WARM_STANDBY);
-            chaos.fight();
+        return run(seed, null, tolerance, (life) -> {
+            life.simulation().setup().replicateBy(WARM_STANDBY);
+            life.fight();
         });
     }
 
     private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, Chaos::play);
+        return run(seed, bug, tolerance, RandomLife::play);
     }
 
     /**
@@ -347,7 +277,7 @@ final class Chaos {
      * again as its members leave; then as many come as make a quorum.
      */
     static int growAndShrink(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, Chaos::growAndShrink);
+        return run(seed, null, tolerance, RandomLife::growAndShrink);
     }
 
     /**
@@ -355,100 +285,7 @@ final class Chaos {
      * time between restarts, cuts and pauses, and without an end.
      */
     static int fight(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, Chaos::fight);
-    }
-
-    private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance, Consumer<Chaos> life) {
-        Chaos chaos = new Chaos(seed, bug, tolerance);
-        try {
-            life.accept(chaos);
-            return chaos.simulation.client().answers();
-        }
-        catch (AssertionError | RuntimeException ex) {
-            throw new AssertionError(
-                    "seed " + seed + ": " + ex.getMessage() + "\n" + String.join("\n", chaos.simulation.trace()), ex);
-        }
-    }
-
-    private void play() {
-        int members = 1 + this.random.nextInt(5);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.meet();
-        for (int i = 0; i < ACTIONS; i++) {
-            this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
-            act();
-            if (this.operates) {
-                operate(any(this.simulation.alive()));
-            }
-            if (this.secludes && this.random.nextInt(5) == 0) {
-                seclude(any(this.simulation.alive()));
-            }
-            if (this.stops && this.random.nextInt(3) == 0) {
-                stop(any(this.simulation.alive()));
-            }
-            if (this.changes) {
-                change(any(this.simulation.alive()));
-            }
-        }
-        if (this.operates) {
-            this.simulation.alive().forEach((node) -> node.cordon(false));
-            this.simulation.settle(true, this::resumeMoves);
-        }
-        else {
-            this.simulation.settle(true);
-        }
-    }
-
-    /**
-     * Whoever ends a pause has to have heard of it, also from a member that was frozen or
-     * cut off.
-     */
-    private void resumeMoves() {
-        this.simulation.run(Duration.ofSeconds(15));
-        any(this.simulation.alive()).signal(new Signal.PauseMoves(false));
-    }
-
-    private void live(int actions) {
-        for (int i = 0; i < actions; i++) {
-            while (this.simulation.alive().size() < 5) {
-                this.simulation.join();
-            }
-            this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
-            act();
-        }
-        this.simulation.settle(true);
-    }
-
-    private void operate(SimNode node) {
-        Signal signal = switch (this.random.nextInt(8)) {
-            case 0 -> new Signal.Rebalance();
-            case 1, 2 -> new Signal.Cordon(true);
-            case 3, 4 -> new Signal.Cordon(false);
-            case 5 -> new Signal.PauseMoves(true);
-            case 6 -> new Signal.PauseMoves(false);
-            default -> new Signal.Weight(1 + this.random.nextInt(3));
-        };
-        this.simulation.note(signal + " " + node.name());
-        node.signal(signal);
-    }
-
-    private void fight() {
-        this.simulation.setClocks(Duration.ofMillis(100));
-        int members = 3 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.meet();
-        for (int i = 0; i < 60; i++) {
-            if (i % 10 == 0) {
-                this.simulation.client()
-                    .start(any(this.simulation.alive()), KEYS.stream().limit(2).map(Simulation::spec).toList());
-            }
-            this.simulation.run(Duration.ofMillis(this.random.nextInt(700)));
-            strike(any(this.simulation.alive()));
-        }
+        return run(seed, null, tolerance, RandomLife::fight);
     }
 
     /**
@@ -456,224 +293,21 @@ final class Chaos {
      * now and then, while two live by one name.
      */
     static int comingBackElsewhere(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, Chaos::comeBackElsewhere);
+        return run(seed, null, tolerance, RandomLife::comeBackElsewhere);
     }
 
-    private void comeBackElsewhere() {
-        int members = 3 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
+    private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
+            Consumer<RandomLife> course) {
+        Simulation simulation = new Simulation(seed, bug, tolerance);
+        simulation.setup().moveBy(MOVES.get((int) (seed % MOVES.size())));
+        try {
+            course.accept(new RandomLife(simulation));
+            return simulation.client().answers();
         }
-        this.simulation.meet();
-        int doubled = this.random.nextInt(30);
-        for (int i = 0; i < 30; i++) {
-            if (i % 5 == 0) {
-                this.simulation.client()
-                    .start(any(this.simulation.alive()), KEYS.stream().limit(2).map(Simulation::spec).toList());
-            }
-            this.simulation.run(Duration.ofMillis(this.random.nextInt((this.random.nextInt(4) == 0) ? 25_000 : 700)));
-            if (i == doubled) {
-                doubleName(any(this.simulation.alive()));
-            }
-            else if (this.random.nextInt(3) == 0) {
-                List<SimNode> nodes = new ArrayList<>(this.simulation.alive());
-                Collections.shuffle(nodes, this.random);
-                nodes.subList(0, this.random.nextInt(nodes.size())).forEach(this::comeBackElsewhere);
-            }
-            else {
-                strike(any(this.simulation.alive()));
-            }
+        catch (AssertionError | RuntimeException ex) {
+            throw new AssertionError(
+                    "seed " + seed + ": " + ex.getMessage() + "\n" + String.join("\n", simulation.trace()), ex);
         }
-    }
-
-    private void comeBackElsewhere(SimNode node) {
-        this.simulation.crash(node);
-        this.simulation.scheduler()
-            .after(Duration.ofMillis(this.random.nextInt(5000)), () -> this.simulation.comeBackElsewhere(node));
-    }
-
-    /** Somebody takes a member for dead that lives, or is frozen and will wake. */
-    private void doubleName(SimNode node) {
-        if (this.random.nextBoolean()) {
-            this.simulation.freeze(node);
-            this.simulation.run(Duration.ofMillis(this.random.nextInt(3000)));
-        }
-        this.simulation.comeBackElsewhere(node);
-    }
-
-    private void strike(SimNode node) {
-        switch (this.random.nextInt(6)) {
-            case 0, 1 -> restart(node);
-            case 2 -> cut(node);
-            case 3 -> splitOrHeal();
-            case 4 -> pause(node);
-            default -> this.simulation.network().lossy(this.random.nextBoolean());
-        }
-    }
-
-    private void growAndShrink() {
-        this.simulation.join();
-        this.simulation.meet();
-        this.simulation.client()
-            .start(this.simulation.alive().getFirst(), KEYS.stream().map(Simulation::spec).toList());
-        while (this.simulation.alive().size() < 7) {
-            pass();
-            this.simulation.join();
-        }
-        pass();
-        // a goodbye that is lost looks like a crash: nobody can promise anything then
-        this.simulation.network().reliable();
-        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() > 1) {
-            leave(any(this.simulation.alive().stream().filter(SimNode::isStaying).toList()));
-            if (this.random.nextBoolean()) {
-                pass();
-            }
-        }
-        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() < this.simulation.leastMembers()) {
-            pass();
-            this.simulation.join();
-        }
-        this.simulation.settle(false);
-    }
-
-    /** A while with little faults only. */
-    private void pass() {
-        this.simulation.run(Duration.ofMillis(this.random.nextInt(3000)));
-        switch (this.random.nextInt(5)) {
-            case 0 -> pause(any(this.simulation.alive()));
-            case 1 -> cut(any(this.simulation.alive()));
-            case 2 -> fail(any(this.simulation.alive()));
-            default -> this.simulation.network().lossy(this.random.nextInt(4) == 0);
-        }
-    }
-
-    private SimNode any(List<SimNode> nodes) {
-        return nodes.get(this.random.nextInt(nodes.size()));
-    }
-
-    private void act() {
-        SimNode node = any(this.simulation.alive());
-        switch (this.random.nextInt(this.simulation.isQuorate() ? 17 : 14)) {
-            case 0, 1, 2 -> start(node);
-            case 3 -> stop(node);
-            case 4, 11 -> crash(node);
-            case 5 -> this.simulation.join();
-            case 6 -> leave(node);
-            case 7 -> pause(node);
-            case 8 -> this.simulation.network().lossy(true);
-            case 9 -> this.simulation.network().lossy(false);
-            case 10 -> fail(node);
-            case 12 -> splitOrHeal();
-            case 13 -> move(node);
-            case 14 -> cut(node);
-            case 15 -> restart(node);
-            case 16 -> this.simulation.freeze(node);
-            default -> throw new IllegalStateException();
-        }
-    }
-
-    private void move(SimNode node) {
-        ChildKey key = KEYS.get(this.random.nextInt(KEYS.size()));
-        this.simulation.move(node, key, any(this.simulation.alive()));
-    }
-
-    private void splitOrHeal() {
-        if (this.simulation.isSplit()) {
-            this.simulation.heal();
-        }
-        else if (this.random.nextBoolean()) {
-            this.simulation.split();
-        }
-    }
-
-    private List<ChildKey> some() {
-        List<ChildKey> keys = new ArrayList<>(KEYS);
-        Collections.shuffle(keys, this.random);
-        return keys.subList(0, 1 + this.random.nextInt(keys.size()));
-    }
-
-    private void start(SimNode node) {
-        List<ChildKey> keys = some();
-        this.simulation.note("start at " + node.name() + " " + keys);
-        this.simulation.client().start(node, keys.stream().map(Simulation::spec).toList());
-    }
-
-    private void stop(SimNode node) {
-        stop(node, some().stream().limit(4).toList());
-    }
-
-    private void stop(SimNode node, List<ChildKey> keys) {
-        this.simulation.note("stop at " + node.name() + " " + keys);
-        this.simulation.client().stop(node, keys);
-    }
-
-    private void change(SimNode node) {
-        List<ChildKey> keys = some();
-        this.simulation.note("change at " + node.name() + " " + keys);
-        this.simulation.client().change(node, keys);
-    }
-
-    /** Sometimes two at once. */
-    private void crash(SimNode node) {
-        if (othersStay(node)) {
-            this.simulation.crash(node);
-            SimNode next = any(this.simulation.alive());
-            if (this.random.nextBoolean() && othersStay(next)) {
-                this.simulation.crash(next);
-            }
-        }
-    }
-
-    private boolean othersStay(SimNode node) {
-        return this.simulation.alive().stream().anyMatch((other) -> other != node && other.isStaying());
-    }
-
-    private void restart(SimNode node) {
-        if (othersStay(node)) {
-            this.simulation.restart(node);
-        }
-    }
-
-    /** One way, or both. */
-    private void cut(SimNode node) {
-        SimNode other = any(this.simulation.alive());
-        Duration duration = Duration.ofMillis(this.random.nextInt(6000));
-        this.simulation.note("cut " + node.name() + " > " + other.name() + " " + duration);
-        this.simulation.network().cut(node, other, duration);
-        if (this.random.nextInt(3) == 0) {
-            this.simulation.network().cut(other, node, duration);
-        }
-    }
-
-    /**
-     * From all but the eldest, who is never secluded: others would find no cluster then.
-     */
-    private void seclude(SimNode node) {
-        if (node == this.simulation.alive().getFirst()) {
-            return;
-        }
-        Duration duration = Duration.ofMillis(this.random.nextInt(30_000));
-        this.simulation.note("seclude " + node.name() + " " + duration);
-        this.simulation.network().seclude(node, this.simulation.alive(), duration);
-    }
-
-    private void leave(SimNode node) {
-        if (othersStay(node)) {
-            this.simulation.note("drain " + node.name());
-            node.drain();
-        }
-    }
-
-    private void pause(SimNode node) {
-        Duration duration = Duration.ofMillis(this.random.nextInt(4000));
-        this.simulation.note("pause " + node.name() + " " + duration);
-        node.pause(duration);
-    }
-
-    private void fail(SimNode node) {
-        List<ChildKey> keys = some();
-        this.simulation.note("fail at " + node.name() + " " + keys);
-        keys.forEach(node::fail);
     }
 
 }

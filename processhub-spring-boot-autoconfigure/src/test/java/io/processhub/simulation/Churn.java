@@ -38,8 +38,8 @@ final class Churn {
 
     private Churn(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
         this.simulation = new Simulation(seed, null, tolerance);
-        this.simulation.replicateBy(redundancy);
-        this.simulation.setClocks(Duration.ofMillis(100));
+        this.simulation.setup().replicateBy(redundancy);
+        this.simulation.setup().setClocks(Duration.ofMillis(100));
         this.random = this.simulation.scheduler().random();
     }
 
@@ -120,7 +120,7 @@ final class Churn {
         if (missing != null) {
             replace(missing);
         }
-        this.simulation.settleAlone();
+        this.simulation.settling().settleAlone();
     }
 
     private void replace(SimNode gone) {
@@ -136,7 +136,7 @@ final class Churn {
         }
         List<SimNode> missing = this.members.stream().filter((node) -> !node.isStaying()).toList();
         missing.stream().skip(this.random.nextInt(2)).forEach(this::comeBack);
-        this.simulation.settleAlone();
+        this.simulation.settling().settleAlone();
     }
 
     private void comeOrGo(int mostMissing) {

@@ -59,7 +59,7 @@ class CordonTest {
         this.cordoned.cordon(false);
         this.simulation.run(SOON);
         assertThat(this.cordoned.running()).containsAllEntriesOf(before).hasSizeGreaterThan(before.size());
-        this.simulation.settle(false);
+        this.simulation.settling().settle(false);
     }
 
     @ParameterizedTest

@@ -59,7 +59,7 @@ class DeploymentTest {
 
     private List<SimNode> begin(String version) {
         this.simulation.network().calm();
-        this.simulation.deploy(version);
+        this.simulation.setup().deploy(version);
         List<SimNode> nodes = List.of(join(), join(), join());
         this.simulation.client()
             .start(nodes.getFirst(),
@@ -84,23 +84,23 @@ class DeploymentTest {
 
     private double replaceAfterNewcomers(String from, String to, UnaryOperator<List<SimNode>> order) {
         List<SimNode> old = begin(from);
-        this.simulation.deploy(to);
+        this.simulation.setup().deploy(to);
         order.apply(old).forEach((node) -> {
             join();
             leave(node);
         });
-        this.simulation.settle(false);
+        this.simulation.settling().settle(false);
         return movesOfEach();
     }
 
     private double replaceInPlace(String from, String to) {
         List<SimNode> old = begin(from);
-        this.simulation.deploy(to);
+        this.simulation.setup().deploy(to);
         old.forEach((node) -> {
             leave(node);
             up(this.simulation.succeed(node));
         });
-        this.simulation.settle(false);
+        this.simulation.settling().settle(false);
         return movesOfEach();
     }
 
@@ -135,9 +135,9 @@ class DeploymentTest {
     @Test
     void aChildOfANewTypeRunsOnlyWhereItIsKnown() {
         this.simulation.network().calm();
-        this.simulation.deploy("1", "worker");
+        this.simulation.setup().deploy("1", "worker");
         SimNode old = join();
-        this.simulation.deploy("2", "worker", "report");
+        this.simulation.setup().deploy("2", "worker", "report");
         SimNode first = join();
         SimNode second = join();
         List<ChildSpec> reports = IntStream.range(0, 30)

@@ -13,12 +13,8 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.protocol.Electorate;
-import io.processhub.protocol.Signal;
 import io.processhub.protocol.VotingMessage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +46,7 @@ class ElectorateStoriesTest {
             stage.simulation().kill(stage.a());
             stage.pass(3000);
             stage.simulation().network().weather(Weather.FAIR);
-            awaitQuorum(stage, stage.b(), stage.c(), d);
+            stage.awaitQuorum(stage.b(), stage.c(), d);
         });
     }
 
@@ -65,7 +61,7 @@ class ElectorateStoriesTest {
             SimNode d = stage.simulation().join();
             stage.lose((from, way) -> from == stage.a() && way.to(d) && HeardElectorates.in(way.message()) != null);
             stage.await("met, seed " + seed, () -> d.members().size() == 2);
-            stage.simulation().split(List.of(d), 5, 10);
+            stage.simulation().sides().split(List.of(d), 5, 10);
             SimNode e = stage.simulation().succeed(stage.b(), d);
             stage.await("met e, seed " + seed,
                     () -> d.members().size() == 2 && d.members().getLast().id().equals(e.id()));
@@ -101,13 +97,13 @@ class ElectorateStoriesTest {
             Stage stage = alone(seed);
             stage.a().pause(Duration.ofMillis(300));
             SimNode d = stage.simulation().join();
-            stage.simulation().split(List.of(stage.a()), 5, 10);
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             SimNode e = stage.simulation().join();
             stage.pass(10_000);
             assertThat(Stream.of(d, e)).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
             assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
-            stage.simulation().merge();
-            awaitQuorum(stage, stage.a(), d, e);
+            stage.simulation().sides().merge();
+            stage.awaitQuorum(stage.a(), d, e);
         });
     }
 
@@ -120,10 +116,10 @@ class ElectorateStoriesTest {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             List<SimNode> founders = foundersApart(stage, 2, (from) -> true);
-            stage.simulation().merge();
+            stage.simulation().sides().merge();
             stage.pass(300);
             stage.simulation().network().weather(Weather.FAIR);
-            founders.forEach((node) -> awaitQuorum(stage, node));
+            founders.forEach((node) -> stage.awaitQuorum(node));
         });
     }
 
@@ -135,9 +131,9 @@ class ElectorateStoriesTest {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             List<SimNode> founders = foundersApart(stage, 4, (from) -> from.members().getLast().id().equals(from.id()));
-            stage.simulation().merge();
+            stage.simulation().sides().merge();
             stage.await("met, seed " + seed, () -> founders.stream().allMatch((node) -> hasMet(node, stage.a())));
-            stage.simulation().split(List.of(stage.a()), 5, 10);
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             stage.pass(10_000);
             assertThat(founders).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
             assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
@@ -155,7 +151,7 @@ class ElectorateStoriesTest {
      */
     private static List<SimNode> foundersApart(Stage stage, int count, Predicate<SimNode> silent) {
         stage.simulation().joinWithoutHub();
-        stage.simulation().split(List.of(stage.a()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.a()), 5, 10);
         stage.pass(100);
         List<SimNode> founders = Stream.generate(stage.simulation()::join).limit(count).toList();
         boolean[] asked = new boolean[1];
@@ -215,129 +211,6 @@ class ElectorateStoriesTest {
         assertThat(told.sum()).as("stories that came to it").isGreaterThan(Seeds.count(SEEDS) / 2);
     }
 
-    /**
-     * However many members there are by then, and however long it is ago: those who are
-     * lost could go on elsewhere.
-     */
-    @ParameterizedTest
-    @MethodSource
-    void whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo(PartitionToleranceStrategy tolerance, int lost) {
-        Stage stage = new Stage(1, tolerance);
-        stage.run(KEY, stage.a());
-        Stream.of(stage.a(), stage.b()).limit(lost).forEach(stage.simulation()::kill);
-        stage.join();
-        stage.join();
-        stage.pass(60_000);
-        List<SimNode> alive = stage.simulation().alive();
-        assertThat(alive).hasSize(5 - lost).noneMatch((node) -> node.quorum().held());
-        stage.c().signal(new Signal.ResetClusterSize(alive.size()));
-        stage.await("runs again", () -> alive.stream().anyMatch((node) -> node.active().containsKey(KEY)));
-    }
-
-    /** It does not have to wait until the others are missed. */
-    @Test
-    void whoSaysHowManyAreLeftMeansThoseWhoAnswer() {
-        Stage stage = new Stage(1, new MajorityQuorum(3, true));
-        stage.run(KEY, stage.a());
-        stage.lose((from, way) -> from != stage.c());
-        stage.await("no quorum", () -> !stage.c().quorum().held());
-        assertThat(stage.c().members()).hasSize(3);
-        stage.c().signal(new Signal.ResetClusterSize(1));
-        stage.pass(100);
-        List.of(stage.a(), stage.b()).forEach(stage.simulation()::kill);
-        stage.awaitActive(KEY, stage.c());
-    }
-
-    @ParameterizedTest
-    @MethodSource("quorums")
-    void whenMostVotersComeBackAtOtherAddressesTheirNamesSaySo(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
-            stage.run(KEY, stage.a());
-            List<SimNode> lost = List.of(stage.a(), stage.b());
-            lost.forEach(stage.simulation()::kill);
-            lost.forEach(stage.simulation()::comeBackElsewhere);
-            stage.await("runs again",
-                    () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
-        });
-    }
-
-    /** One of them was started again where it was, or is where another one was. */
-    @ParameterizedTest
-    @MethodSource("quorums")
-    void whoComesBackAtTheAddressOfAVoterIsNotTheOneThatVoted(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
-            stage.run(KEY, stage.a());
-            List.of(stage.a(), stage.b()).forEach(stage.simulation()::kill);
-            boolean moved = seed % 2 == 0;
-            stage.simulation().comeBackElsewhere(moved ? stage.b() : stage.a());
-            stage.simulation().comeBackAt(moved ? stage.a() : stage.b(), stage.b());
-            stage.await("runs again",
-                    () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
-        });
-    }
-
-    static Stream<PartitionToleranceStrategy> quorums() {
-        return Stream.of(new MajorityQuorum(1, true), new MajorityQuorum(3, true), new StaticQuorum(2, false));
-    }
-
-    /** One of them was only frozen, and wakes when the others have gone on without it. */
-    @Test
-    void whoWakesAfterSomebodyCameByItsNameActsNoMore() {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, new MajorityQuorum(1, true));
-            stage.run(KEY, stage.a());
-            stage.a().pause(Duration.ofSeconds(30));
-            stage.simulation().split(List.of(stage.a()), 5, 10);
-            stage.simulation().kill(stage.b());
-            List<SimNode> successors = Stream.of(stage.a(), stage.b())
-                .map(stage.simulation()::comeBackElsewhere)
-                .toList();
-            stage.pass(29_000);
-            assertThat(Stream.concat(successors.stream(), Stream.of(stage.c())))
-                .anyMatch((node) -> node.active().containsKey(KEY));
-            stage.pass(5000);
-            assertThat(stage.a().active()).isEmpty();
-            stage.simulation().merge();
-            awaitQuorum(stage, stage.a(), stage.c());
-        });
-    }
-
-    /** They live, and are cut off. */
-    @Test
-    void nobodyIsTakenForGoneWhoseNameTwoHad() {
-        Stage stage = new Stage(1, new StaticQuorum(2, false));
-        stage.run(KEY, stage.a());
-        List<SimNode> others = List.of(stage.a(), stage.b());
-        List<SimNode> doubles = others.stream().map(stage.simulation()::comeBackElsewhere).toList();
-        stage.pass(300);
-        stage.simulation().split(others, 5, 10);
-        stage.pass(60_000);
-        assertThat(stage.a().active()).containsKey(KEY);
-        assertThat(stage.c().quorum().held()).isFalse();
-        assertThat(doubles).noneMatch((node) -> node.quorum().held());
-    }
-
-    /** They do not hear each other, though the cluster has not parted yet. */
-    @Test
-    void nobodyBeginsAnewBesideVotersWhoAreEnough() {
-        Stage stage = new Stage(1, new MajorityQuorum(1, true));
-        SimNode d = stage.join();
-        SimNode e = stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
-        List<SimNode> enough = List.of(stage.a(), stage.b(), stage.c());
-        stage.lose((from, way) -> enough.contains(from) != enough.stream().anyMatch(way::to));
-        stage.simulation().kill(e);
-        stage.simulation().comeBackElsewhere(e);
-        stage.simulation().join();
-        stage.simulation().join();
-        stage.pass(60_000);
-        assertThat(stage.a().active()).containsKey(key);
-        assertThat(d.quorum().held()).isFalse();
-    }
-
     @Test
     void whereNotAllMayVoteThereIsAWarning() {
         Stage stage = new Stage(1, new StaticQuorum(2, false));
@@ -355,12 +228,6 @@ class ElectorateStoriesTest {
         assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
     }
 
-    static Stream<Arguments> whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo() {
-        return Stream.of(Arguments.of(new MajorityQuorum(1, true), 2), Arguments.of(new StaticQuorum(2, false), 2),
-                Arguments.of(new DynamicQuorum(60, Duration.ofSeconds(30)), 2),
-                Arguments.of(new StaticQuorum(1, false), 1));
-    }
-
     /** One member, which votes alone, and runs a child. */
     private static Stage alone(long seed) {
         return alone(seed, new DynamicQuorum(50, Duration.ofSeconds(30)));
@@ -372,10 +239,6 @@ class ElectorateStoriesTest {
         stage.start(KEY, stage.a());
         stage.awaitActive(KEY, stage.a());
         return stage;
-    }
-
-    private static void awaitQuorum(Stage stage, SimNode... nodes) {
-        stage.await("a quorum", () -> Stream.of(nodes).allMatch((node) -> node.quorum().held()));
     }
 
     private static void leave(Stage stage, SimNode node) {

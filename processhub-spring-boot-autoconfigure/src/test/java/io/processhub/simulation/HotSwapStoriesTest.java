@@ -61,7 +61,7 @@ class HotSwapStoriesTest {
         OLD_DIES_BEFORE_EXPORT {
             @Override
             void happen(Move move) {
-                move.await("frozen", (it) -> it.from().isFreezing(it.key()));
+                move.await("frozen", (it) -> it.from().children().isFreezing(it.key()));
                 move.kill(move.from());
             }
         },
@@ -77,7 +77,7 @@ class HotSwapStoriesTest {
         NEW_DIES_BEFORE_IT_IS_ACTIVE {
             @Override
             void happen(Move move) {
-                move.await("frozen", (it) -> it.from().isFreezing(it.key()));
+                move.await("frozen", (it) -> it.from().children().isFreezing(it.key()));
                 move.kill(move.to());
             }
         },
@@ -178,7 +178,7 @@ class HotSwapStoriesTest {
             // how long a child takes to end when it is told to does not count
             while (stage.a().running().containsKey(key) || copies(stage, key) != 1) {
                 assertThat(copies(stage, key)).as("copies, seed %d", seed).isBetween(1L, 2L);
-                overlap += (copies(stage, key) == 2 && stage.a().isWorking()) ? 1 : 0;
+                overlap += (copies(stage, key) == 2 && stage.a().children().isWorking()) ? 1 : 0;
                 stage.pass(1);
             }
             assertThat(stage.b().running()).containsKey(key);

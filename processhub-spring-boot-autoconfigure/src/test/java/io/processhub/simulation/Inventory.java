@@ -29,8 +29,8 @@ final class Inventory {
      */
     static Inventory running(List<SimNode> nodes, boolean retiring) {
         Inventory inventory = new Inventory();
-        nodes.forEach((node) -> node.replicas().forEach((key, claim) -> {
-            if (retiring || !node.isRetiring(key)) {
+        nodes.forEach((node) -> node.children().replicas().forEach((key, claim) -> {
+            if (retiring || !node.children().isRetiring(key)) {
                 inventory.of(key).put(node.id(), claim);
             }
         }));

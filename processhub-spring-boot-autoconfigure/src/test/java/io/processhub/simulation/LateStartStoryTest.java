@@ -69,11 +69,11 @@ class LateStartStoryTest {
         simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));
         stage.await("the start", () -> stage.b().view().row(key) != null);
         stage.lose((from, way) -> way.to(stage.c()));
-        simulation.split(List.of(stage.c()), 4000, 5000);
+        simulation.sides().split(List.of(stage.c()), 4000, 5000);
         stage.pass(30_000);
         assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.TimedOut.class);
         stage.lose((from, way) -> false);
-        simulation.heal();
+        simulation.sides().heal();
         stage.await("the row on who has asked", () -> stage.c().view().row(key) != null);
         stage.pass(10_000);
         assertThat(simulation.alive()).filteredOn((node) -> node.active().containsKey(key)).hasSize(1);

@@ -26,14 +26,14 @@ class LongSplitTest {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             ChildKey key = stage.child(stage.c(), stage.b());
             stage.run(key, stage.c());
-            stage.simulation().split(List.of(stage.c()), 300, 6000);
+            stage.simulation().sides().split(List.of(stage.c()), 300, 6000);
             stage.await("taken over", () -> stage.b().running().containsKey(key));
             stage.simulation().client().stop(stage.a(), List.of(key));
             stage.await("stopped", () -> stage.simulation().client().stopped().contains(key));
             // it has never met the one that is missed
             SimNode newcomer = stage.join();
             stage.pass(MINUTES * 60_000);
-            stage.simulation().heal();
+            stage.simulation().sides().heal();
             for (int i = 0; i < 30_000; i++) {
                 stage.pass(1);
                 assertThat(stage.b().running()).as("on b, seed %d", seed).doesNotContainKey(key);

@@ -26,7 +26,7 @@ class MovePauseTest {
 
     /** Two members that run all children, and may not move them. */
     private List<SimNode> paused(RedundancyStrategy redundancy) {
-        this.simulation.replicateBy(redundancy);
+        this.simulation.setup().replicateBy(redundancy);
         List<SimNode> members = List.of(this.simulation.join(), this.simulation.join());
         this.simulation.network().calm();
         this.simulation.run(SOON);
@@ -66,7 +66,7 @@ class MovePauseTest {
 
         goOn(fourth);
         assertThat(fourth.running()).isNotEmpty();
-        this.simulation.settle(true);
+        this.simulation.settling().settle(true);
     }
 
     /** Whoever stands by takes over, though the strategy would name others by now. */
@@ -86,7 +86,7 @@ class MovePauseTest {
             .allSatisfy((row) -> assertThat(row.active().orElseThrow().member()).isEqualTo(first.id()));
         goOn(first);
         assertThat(first.running()).hasSizeLessThan(CHILDREN);
-        this.simulation.settle(true);
+        this.simulation.settling().settle(true);
     }
 
 }

@@ -23,7 +23,7 @@ class NodesWithoutHubTest {
 
     private static Simulation simulation(long seed, PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(seed, null, tolerance);
-        simulation.setClocks(Duration.ofMillis(1));
+        simulation.setup().setClocks(Duration.ofMillis(1));
         simulation.network().calm();
         return simulation;
     }

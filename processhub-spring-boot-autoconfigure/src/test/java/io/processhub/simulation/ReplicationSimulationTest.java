@@ -81,8 +81,8 @@ class ReplicationSimulationTest {
     void theActiveRoleStaysWhereItIsWhenMembersComeBack(PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(1, null, tolerance);
         simulation.network().calm();
-        simulation.moveBy(new HotSwap(true));
-        simulation.replicateBy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));
+        simulation.setup().moveBy(new HotSwap(true));
+        simulation.setup().replicateBy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));
         List<SimNode> nodes = Stream.generate(simulation::join).limit(4).toList();
         simulation.run(Duration.ofSeconds(20));
         simulation.client()
@@ -107,7 +107,7 @@ class ReplicationSimulationTest {
 
     private static Map<ChildKey, Claim> actives(Simulation simulation) {
         Map<ChildKey, Claim> active = new TreeMap<>();
-        simulation.alive().forEach((node) -> node.replicas().forEach((key, claim) -> {
+        simulation.alive().forEach((node) -> node.children().replicas().forEach((key, claim) -> {
             if (claim.role() == Role.ACTIVE) {
                 active.put(key, claim);
             }

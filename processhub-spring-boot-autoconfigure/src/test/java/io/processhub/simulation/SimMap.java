@@ -160,12 +160,12 @@ final class SimMap {
                 .stream()
                 .anyMatch((c) -> c.epoch() == claim.epoch() && c.member().equals(claim.member()));
             long last = this.granted.getOrDefault(after.key(), 0L);
-            boolean anew = before == null && this.simulation.isExcused(after.key());
+            boolean anew = before == null && this.simulation.excuses().isExcused(after.key());
             // who has the grants of a quorum may take again what a lost row gave it, and
             // it never used
-            boolean again = this.simulation.isQuorate() && claim.epoch() == last
+            boolean again = this.simulation.setup().isQuorate() && claim.epoch() == last
                     && claim.member().equals(this.holders.get(after.key()))
-                    && !this.simulation.wasActive(after.key(), claim.epoch());
+                    && !this.simulation.invariants().wasActive(after.key(), claim.epoch());
             if (!held && !restored && !anew && !again && claim.epoch() <= last) {
                 throw new AssertionError("epoch " + claim.epoch() + " granted after " + last + ": " + after);
             }
@@ -181,7 +181,7 @@ final class SimMap {
             throw new AssertionError("too many claims for one child: " + after);
         }
         long active = after.claims().stream().filter((claim) -> claim.role() == Role.ACTIVE).count();
-        if (active > 1 && this.simulation.hasOneActive() && !this.simulation.isExcusedAsApart()) {
+        if (active > 1 && this.simulation.setup().hasOneActive() && !this.simulation.excuses().isExcusedAsApart()) {
             throw new AssertionError("two active replicas of one child: " + after);
         }
     }
@@ -191,7 +191,8 @@ final class SimMap {
      * active replicas only.
      */
     private boolean isUnique(Claim claim) {
-        return !this.simulation.isQuorate() || this.simulation.hasOneActive() && claim.role() == Role.ACTIVE;
+        return !this.simulation.setup().isQuorate()
+                || this.simulation.setup().hasOneActive() && claim.role() == Role.ACTIVE;
     }
 
     /** Compares the rows whose owner is this node, or one of others, with its view. */

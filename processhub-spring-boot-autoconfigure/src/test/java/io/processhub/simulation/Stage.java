@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -41,8 +42,8 @@ final class Stage {
     /** With members of which children move in this way. */
     Stage(long seed, PartitionToleranceStrategy tolerance, MigrationStrategy migration) {
         this.simulation = new Simulation(seed, null, tolerance);
-        this.simulation.moveBy(migration);
-        this.simulation.setClocks(Duration.ofMillis(1));
+        this.simulation.setup().moveBy(migration);
+        this.simulation.setup().setClocks(Duration.ofMillis(1));
         this.simulation.network().calm();
         this.a = this.simulation.join();
         this.b = this.simulation.join();
@@ -112,6 +113,10 @@ final class Stage {
 
     void awaitActive(ChildKey key, SimNode node) {
         await(key + " active on " + node.name(), () -> node.active().containsKey(key));
+    }
+
+    void awaitQuorum(SimNode... nodes) {
+        await("a quorum", () -> Stream.of(nodes).allMatch((node) -> node.quorum().held()));
     }
 
     /** Waits until a member has renewed its lease a moment ago. */

@@ -54,12 +54,12 @@ class VotingStoriesTest {
         SimNode e = stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
-        stage.simulation().split(List.of(d, e), 5, 10);
+        stage.simulation().sides().split(List.of(d, e), 5, 10);
         stage.pass(15_000);
-        stage.simulation().heal();
+        stage.simulation().sides().heal();
         stage.await("together again", () -> stage.c().members().size() == 5 && d.members().size() == 5);
         stage.pass(300);
-        stage.simulation().split(List.of(stage.a(), stage.b()), 5, 10);
+        stage.simulation().sides().split(List.of(stage.a(), stage.b()), 5, 10);
         stage.await("taken over", () -> Stream.of(stage.c(), d, e).anyMatch((node) -> node.active().containsKey(key)));
     }
 
@@ -107,7 +107,7 @@ class VotingStoriesTest {
             stage.simulation().move(stage.a(), key, stage.b());
             stage.await("asked for " + key, () -> asked[0]);
             stage.pass(25);
-            stage.simulation().split(List.of(stage.a()), 5, 10);
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             stage.awaitActive(key, stage.b());
             stage.pass(3000);
         });
@@ -118,7 +118,7 @@ class VotingStoriesTest {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
-            stage.simulation().split(List.of(stage.a()), 5, 10);
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             stage.pass(20);
             stage.start(key, stage.a());
             stage.pass(3000);
@@ -155,7 +155,7 @@ class VotingStoriesTest {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
             stage.run(key, stage.a());
-            stage.simulation().split(List.of(stage.a()), 3000, 5000);
+            stage.simulation().sides().split(List.of(stage.a()), 3000, 5000);
             stage.simulation().client().stop(stage.a(), List.of(key));
             stage.awaitActive(key, stage.b());
             stage.await("answered", () -> stage.simulation().client().lastStop() != null);
@@ -191,7 +191,7 @@ class VotingStoriesTest {
     void whoHasALongerLeaseThanItsVotersActsNoLongerThanTheyWait() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
-            stage.simulation().leaseBy(new LeaseSettings(Duration.ofSeconds(5), false));
+            stage.simulation().setup().leaseBy(new LeaseSettings(Duration.ofSeconds(5), false));
             SimNode d = stage.join();
             ChildKey key = stage.child(d, stage.a());
             stage.run(key, d);
@@ -201,7 +201,7 @@ class VotingStoriesTest {
                 assertThat(d.active()).as("active, seed %d", seed).containsKey(key);
             }
             assertThat(d.changes()).as("starts and ends, seed %d", seed).isEqualTo(changes);
-            stage.simulation().split(List.of(d), 5, 10);
+            stage.simulation().sides().split(List.of(d), 5, 10);
             stage.awaitActive(key, stage.a());
             stage.pass(5000);
         });
@@ -262,10 +262,10 @@ class VotingStoriesTest {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.c(), stage.b());
             stage.run(key, stage.c());
-            stage.simulation().split(List.of(stage.c()), 300, 2000);
+            stage.simulation().sides().split(List.of(stage.c()), 300, 2000);
             stage.simulation().client().stop(stage.c(), List.of(key));
             stage.await("taken over", () -> stage.b().running().containsKey(key));
-            stage.simulation().heal();
+            stage.simulation().sides().heal();
             stage.pass(30_000);
             if (stage.simulation().client().stopped().contains(key)) {
                 answered.increment();

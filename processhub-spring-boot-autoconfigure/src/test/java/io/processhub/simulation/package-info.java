@@ -10,9 +10,21 @@
  * <p>
  * <b>Lives</b>
  * <ul>
- * <li>{@link Simulation}, {@link SimNode}: the cluster, and one member</li>
- * <li>{@link Chaos}, {@link Churn}: what happens to it at random</li>
- * <li>{@link Stage}, {@link Story}: what happens to it on purpose</li>
+ * <li>{@link Simulation}: the cluster, with its {@link Setup} and its {@link Sides}</li>
+ * <li>{@link SimNode}: one member, with {@link SimChildren}, {@link SimHandover} and
+ * {@link SimMapCalls} in place of the runtime</li>
+ * <li>{@link Chaos}, {@link Churn}: what happens to it at random; a {@link RandomLife} is
+ * made of {@link Mishaps}</li>
+ * <li>{@link Stage}, {@link Story}: what happens to it on purpose, in {@link VoterPlots},
+ * {@link HolderPlots} and {@link ArbiterPlots}</li>
+ * </ul>
+ *
+ * <p>
+ * <b>Checks</b>
+ * <ul>
+ * <li>{@link Invariants}: after every event</li>
+ * <li>{@link Settling}, {@link Audit}: at the end of a life</li>
+ * <li>{@link Excuses}: what nobody can be blamed for</li>
  * </ul>
  *
  * <p>

@@ -3,11 +3,9 @@ package io.processhub.hazelcast.delivery;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import com.hazelcast.cluster.Member;
@@ -21,7 +19,6 @@ import io.processhub.MemberId;
 import io.processhub.hazelcast.Members;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.VotingMessage;
-import io.processhub.runtime.Cluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -294,64 +291,6 @@ class HazelcastClusterTest {
     private static String id(HazelcastInstance member) {
         Member local = member.getCluster().getLocalMember();
         return local.getUuid().toString();
-    }
-
-    private static class Heard implements Cluster.Listener {
-
-        private final List<List<String>> changes = new CopyOnWriteArrayList<>();
-
-        private volatile int protocol;
-
-        private final List<String> selves = new CopyOnWriteArrayList<>();
-
-        private final List<Message> undelivered = new CopyOnWriteArrayList<>();
-
-        private final List<String> absent = new CopyOnWriteArrayList<>();
-
-        private final List<String> ends = new CopyOnWriteArrayList<>();
-
-        private final List<Message> messages = Collections.synchronizedList(new ArrayList<>());
-
-        @Override
-        public void nodesChanged(String self, List<String> nodes, int protocol) {
-            this.protocol = protocol;
-            this.selves.add(self);
-            this.changes.add(nodes);
-        }
-
-        @Override
-        public void repartitioning(boolean on) {
-            // nothing is asked about it here
-        }
-
-        @Override
-        public void received(Message message) {
-            this.messages.add(message);
-        }
-
-        @Override
-        public void undelivered(Message message) {
-            this.undelivered.add(message);
-        }
-
-        @Override
-        public void absent(String node) {
-            this.absent.add(node);
-        }
-
-        @Override
-        public void ended(String reason) {
-            this.ends.add(reason);
-        }
-
-        String self() {
-            return this.selves.getLast();
-        }
-
-        List<String> nodes() {
-            return this.changes.getLast();
-        }
-
     }
 
 }

@@ -1,0 +1,79 @@
+package io.processhub.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.processhub.ChildRecord;
+import io.processhub.protocol.Effect;
+import io.processhub.protocol.RegistryCommand;
+import io.processhub.protocol.Signal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls of one member to the registry map, which take time, and may come late or go
+ * unanswered.
+ */
+final class SimMapCalls {
+
+    private final Simulation simulation;
+
+    private final Scheduler scheduler;
+
+    private final SimNode node;
+
+    SimMapCalls(Simulation simulation, Scheduler scheduler, SimNode node) {
+        this.simulation = simulation;
+        this.scheduler = scheduler;
+        this.node = node;
+    }
+
+    /**
+     * One row after another may be served at another time by another owner; the answer
+     * comes when all are.
+     */
+    void call(Effect.CallMap call) {
+        int count = call.commands().size();
+        List<@Nullable ChildRecord> rows = new ArrayList<>();
+        int[] open = { count };
+        boolean lost = this.simulation.network().losesAnswer();
+        for (int i = 0; i < count; i++) {
+            int index = i;
+            rows.add(null);
+            RegistryCommand command = call.commands().get(i);
+            noteRetiring(command);
+            boolean late = this.simulation.network().isLossy() && this.scheduler.chance(0.02);
+            this.scheduler.after(this.scheduler.millis(0, late ? 9_500 : 10), () -> {
+                if (late && !this.node.isAlive()) {
+                    return;
+                }
+                this.node.side().map().apply(this.node, command, (row) -> {
+                    rows.set(index, row);
+                    if (--open[0] == 0 && !lost) {
+                        this.scheduler.after(this.scheduler.millis(0, 10),
+                                () -> this.node.signal(new Signal.MapAnswered(call.call(), rows)));
+                    }
+                });
+            });
+        }
+        this.scheduler.after(Duration.ofSeconds(8),
+                () -> this.node.signal(new Signal.MapFailed(call.call(), "no answer")));
+    }
+
+    private void noteRetiring(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Transfer transfer && transfer.target() != null
+                && !transfer.target().equals(this.node.id())) {
+            this.node.children().retire(command.key());
+        }
+    }
+
+    void scan(Effect.ScanMap scan) {
+        this.scheduler.after(this.scheduler.millis(1, 30), () -> {
+            if (this.node.isAlive()) {
+                this.node.signal(
+                        this.node.side().map().scan(this.node, this.node.view(), scan.expiredBefore(), scan.others()));
+            }
+        });
+    }
+
+}
