@@ -7,9 +7,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seeds of everything random in our tests. Each build plays the same few, so that a red
- * one means the change. {@code .ci/long} plays many new ones, and
+ * Seeds of all tests that are to hold for any seed. Each build plays the same few, so
+ * that a red one means the change. {@code .ci/long} plays many new ones, and
  * {@code -Dprocesshub.seed=42} replays one: a failure names the whole command.
+ *
+ * <p>
+ * Statistics over a fixed sample, bytes that are kept, mere filling and the search for a
+ * planted mistake have seeds of their own, which these properties do not change. A
+ * comment there says why.
  */
 public final class Seeds {
 
@@ -46,14 +51,23 @@ public final class Seeds {
     public static long sum(int inEachBuild, LongUnaryOperator life) {
         String test = caller();
         LongStream seeds = (ONLY != null) ? LongStream.of(ONLY) : LongStream.range(FIRST, FIRST + count(inEachBuild));
-        return ((LongRun.times() > 1) ? seeds.parallel() : seeds).map((seed) -> {
-            try {
-                return life.applyAsLong(seed);
-            }
-            catch (AssertionError | RuntimeException ex) {
-                throw new AssertionError(ex.getMessage() + System.lineSeparator() + replay(test, seed), ex);
-            }
-        }).sum();
+        try {
+            return ((LongRun.times() > 1) ? seeds.parallel() : seeds).map((seed) -> play(test, seed, life)).sum();
+        }
+        catch (AssertionError ex) {
+            // a parallel stream wraps the failure of another thread in one without a
+            // message
+            throw (ex.getMessage() == null && ex.getCause() instanceof AssertionError cause) ? cause : ex;
+        }
+    }
+
+    private static long play(String test, long seed, LongUnaryOperator life) {
+        try {
+            return life.applyAsLong(seed);
+        }
+        catch (AssertionError | RuntimeException ex) {
+            throw new AssertionError(ex.getMessage() + System.lineSeparator() + replay(test, seed), ex);
+        }
     }
 
     private static String replay(String test, long seed) {

@@ -54,6 +54,7 @@ class LastingFaultsTest {
 
     /** Looks now and then, never at the very moment that a timer names. */
     private static void pass(OneMember one, Duration time) {
+        // only an uneven pace, the same in every run
         Random random = new Random(1);
         Instant end = one.now().plus(time);
         while (one.now().isBefore(end)) {

@@ -10,6 +10,7 @@ import java.util.Random;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,7 +99,7 @@ class BoundedLoadTest {
         List<ChildSpec> some = new ArrayList<>(SPECS.subList(0, 5000));
         Map<ChildKey, List<Member>> owners = experienced.owners(some, crowd);
         List<Member> members = new ArrayList<>(Crowd.members(7));
-        Random random = new Random(1);
+        Random random = new Random(Seeds.one());
         for (int i = 0; i < 3; i++) {
             Collections.shuffle(some, random);
             Collections.shuffle(members, random);

@@ -16,6 +16,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,7 @@ class ConsistentHashingTest {
     void theOrderOfTheMembersDoesNotMatter() {
         List<Member> shuffled = new ArrayList<>(members(7));
         Map<ChildKey, List<Member>> owners = new ConsistentHashing().owners(SPECS, members(7), 3);
-        Random random = new Random(1);
+        Random random = new Random(Seeds.one());
         for (int i = 0; i < 3; i++) {
             Collections.shuffle(shuffled, random);
             assertThat(new ConsistentHashing().owners(SPECS, shuffled, 3)).isEqualTo(owners);

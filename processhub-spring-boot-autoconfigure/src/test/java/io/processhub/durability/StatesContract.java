@@ -96,6 +96,7 @@ abstract class StatesContract {
     void manyLargeStatesAreWrittenAtOnce() {
         Map<ChildKey, StoredState> many = new HashMap<>();
         byte[] large = new byte[1 << 20];
+        // only filling that cannot be compressed, so one seed is as good as all
         new Random(1).nextBytes(large);
         for (int i = 0; i < 12; i++) {
             many.put(ChildKey.of("child-" + i), state(1, 1, 1, large));

@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.LongRun;
+import io.processhub.Seeds;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,7 @@ class RegistryCommandPropertiesTest {
 
     @Test
     void everyEpochThatIsGrantedIsGreaterThanAllBefore() {
-        for (long seed = 0; seed < 300; seed++) {
+        Seeds.play(300, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildRecord row = null;
             long last = 0;
@@ -91,7 +92,7 @@ class RegistryCommandPropertiesTest {
                     }
                 }
             }
-        }
+        });
     }
 
     @Test
@@ -106,7 +107,7 @@ class RegistryCommandPropertiesTest {
     }
 
     private static void forManyCases(BiConsumer<@Nullable ChildRecord, RegistryCommand> check) {
-        RandomRows random = new RandomRows(42);
+        RandomRows random = new RandomRows(Seeds.one());
         for (int i = 0; i < CASES; i++) {
             ChildRecord row = (random.random().nextInt(8) == 0) ? null : random.row("k");
             check.accept(row, random.command("k", row));

@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 
 import io.processhub.LongRun;
 import io.processhub.Member;
+import io.processhub.Seeds;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.registry.Epidemic.Course;
 import io.processhub.synchronization.Gossip;
@@ -29,6 +30,7 @@ class GossipConvergenceTest {
 
     private static final int[] SIZES = Arrays.copyOf(new int[] { 10, 100, 1000 }, LongRun.size(2, 3));
 
+    /** The same seeds in every run: the document has the statistics of this sample. */
     private static final int LIVES = 200;
 
     private final List<Sample> samples = new ArrayList<>();
@@ -113,9 +115,10 @@ class GossipConvergenceTest {
     /** To see that it takes the rounds, and that this test can fail. */
     @Test
     void ifEachMemberPassedItOnButOnceSomebodyWouldMostlyBeMissed() {
-        Epidemic epidemic = new Epidemic(1000, new OneRound(new Gossip()));
-        assertThat(LongStream.range(0, LongRun.size(10, LIVES)).mapToObj((seed) -> epidemic.play(seed, 0)))
-            .allSatisfy((course) -> assertThat(course.reached()).isLessThan(1000));
+        Seeds.play(10, (seed) -> {
+            Epidemic epidemic = new Epidemic(1000, new OneRound(new Gossip()));
+            assertThat(epidemic.play(seed, 0).reached()).isLessThan(1000);
+        });
     }
 
     private record OneRound(Gossip gossip) implements SynchronizationStrategy {

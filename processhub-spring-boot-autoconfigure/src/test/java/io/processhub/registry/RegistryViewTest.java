@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.Seeds;
 import io.processhub.protocol.RandomRows;
 import org.junit.jupiter.api.Test;
 
@@ -152,7 +153,7 @@ class RegistryViewTest {
 
     @Test
     void anOlderRowNeverReplacesANewerOne() {
-        for (long seed = 0; seed < 5_000; seed++) {
+        Seeds.play(5_000, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildSpec spec = random.spec("k");
             ChildRecord first = random.row(spec);
@@ -161,12 +162,12 @@ class RegistryViewTest {
             fresh.apply(first);
             assertThat(fresh.apply(second)).as("seed %d", seed).isEqualTo(second.isNewerThan(first));
             assertThat(fresh.row(first.key())).isEqualTo(second.isNewerThan(first) ? second : first);
-        }
+        });
     }
 
     @Test
     void inWhateverOrderRowsArriveTheNewestOneStays() {
-        for (long seed = 0; seed < 500; seed++) {
+        Seeds.play(500, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildSpec spec = random.spec("k");
             List<ChildRecord> rows = new ArrayList<>();
@@ -176,7 +177,7 @@ class RegistryViewTest {
                 Collections.shuffle(rows, random.random());
                 assertThat(lastOf(rows)).as("seed %d", seed).isEqualTo(last);
             }
-        }
+        });
     }
 
     private static ChildRecord lastOf(List<ChildRecord> rows) {
@@ -193,7 +194,7 @@ class RegistryViewTest {
 
     @Test
     void beingNewerIsATotalOrder() {
-        for (long seed = 0; seed < 20_000; seed++) {
+        Seeds.play(20_000, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildSpec spec = random.spec("k");
             ChildRecord a = random.row(spec);
@@ -204,23 +205,23 @@ class RegistryViewTest {
             assertThat(a.isNewerThan(b) || b.isNewerThan(a) || a.equals(b)).as("total: %s, %s", a, b).isTrue();
             assertThat(!a.isNewerThan(b) || !b.isNewerThan(c) || a.isNewerThan(c)).as("transitive: %s, %s, %s", a, b, c)
                 .isTrue();
-        }
+        });
     }
 
     @Test
     void viewsOfTheSameRowsHaveTheSameDigestInWhateverOrderTheyCame() {
-        for (long seed = 0; seed < 50; seed++) {
+        Seeds.play(50, (seed) -> {
             RandomRows random = new RandomRows(seed);
             List<ChildRecord> news = history(random);
             RegistryView first = viewOf(news);
             Collections.shuffle(news, random.random());
             assertThat(viewOf(news).digest()).as("seed %d", seed).isEqualTo(first.digest());
-        }
+        });
     }
 
     @Test
     void aViewThatLacksOneChangeHasAnotherDigest() {
-        for (long seed = 0; seed < 50; seed++) {
+        Seeds.play(50, (seed) -> {
             List<ChildRecord> news = history(new RandomRows(seed));
             RegistryView complete = viewOf(news);
             Map<ChildKey, ChildRecord> rows = new TreeMap<>();
@@ -234,7 +235,7 @@ class RegistryViewTest {
                 assertThat(!incomplete.digest().equals(complete.digest())).as("seed %d, %s", seed, missed)
                     .isEqualTo(matters);
             }
-        }
+        });
     }
 
     @Test
@@ -289,8 +290,14 @@ class RegistryViewTest {
         for (int child = 0; child < 20; child++) {
             String key = "k" + child;
             ChildRecord row = null;
+            Map<Long, Long> revisions = new TreeMap<>();
             for (int i = 0; i < 15; i++) {
                 ChildRecord next = random.dailyCommand(key, row).apply(row);
+                if (next != null && revisions.merge(next.startId(), next.revision(), Math::max) > next.revision()) {
+                    // a start whose id was drawn twice would inherit the changed spec of
+                    // the first one
+                    continue;
+                }
                 if (next != null && next != row) {
                     news.add(next);
                 }

@@ -22,6 +22,9 @@ final class Ageing {
 
     private static final Duration RETENTION = Duration.ofSeconds(20);
 
+    /**
+     * Always the same life, as its measures are compared with each other and with bounds.
+     */
     private final Simulation simulation = new Simulation(1, null, new MajorityQuorum(1, true));
 
     private final SimNode eldest;

@@ -56,7 +56,7 @@ class ArbiterSimulationTest {
      */
     @Test
     void aMemberThatIsBackIsNotTakenForDeadWhereItsPredecessorIsNotMissedYet() {
-        Stage stage = new Stage(1, new DatabaseArbiter(Duration.ofMinutes(10)));
+        Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());
         stage.simulation().sides().split(List.of(stage.b()), 9000, 9100);
@@ -75,14 +75,15 @@ class ArbiterSimulationTest {
      */
     @Test
     void oneOfTwoKeepsItsChildrenWhenTheOtherCrashes() {
-        for (int i = 0; i < 60; i++) {
-            Stage stage = new Stage(i, ARBITER);
+        Seeds.play(60, (seed) -> {
+            int moment = Math.floorMod(seed, 60);
+            Stage stage = new Stage(seed, ARBITER);
             stage.simulation().kill(stage.c());
             stage.await("two", () -> stage.a().quorum().required() == 2);
-            stage.pass(1000 + 11 * i);
-            SimNode survivor = (i % 2 == 0) ? stage.a() : stage.b();
-            SimNode victim = (i % 2 == 0) ? stage.b() : stage.a();
-            if (i % 3 == 0) {
+            stage.pass(1000 + 11 * moment);
+            SimNode survivor = (moment % 2 == 0) ? stage.a() : stage.b();
+            SimNode victim = (moment % 2 == 0) ? stage.b() : stage.a();
+            if (moment % 3 == 0) {
                 stage.simulation().crashUnseen(victim);
             }
             else {
@@ -91,32 +92,33 @@ class ArbiterSimulationTest {
             }
             Instant crash = stage.simulation().scheduler().now();
             stage.await("alone", () -> survivor.quorum().required() == 1);
-            assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("struck off, seed " + i)
-                .isLessThan(Duration.ofMillis((i % 3 == 0) ? 150 : 750));
-            assertThat(survivor.leaseLeft()).as("lease, seed " + i).isGreaterThan(Duration.ofMillis(250));
-        }
+            assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("struck off, seed " + seed)
+                .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 150 : 750));
+            assertThat(survivor.leaseLeft()).as("lease, seed " + seed).isGreaterThan(Duration.ofMillis(250));
+        });
     }
 
     /** Their connections were closed, so everyone knows at once. */
     @Test
     void theSideWithMoreMembersGoesOn() {
-        for (int i = 0; i < 40; i++) {
-            Stage stage = new Stage(i, ARBITER);
-            stage.pass(11 * i);
-            SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(i % 3);
+        Seeds.play(40, (seed) -> {
+            int moment = Math.floorMod(seed, 40);
+            Stage stage = new Stage(seed, ARBITER);
+            stage.pass(11 * moment);
+            SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
             stage.simulation().sides().split(List.of(one), 1, 2);
             stage.pass(3000);
-            assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + i)
+            assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
                 .filteredOn((node) -> node.quorum().held())
                 .hasSize(2)
                 .doesNotContain(one);
-        }
+        });
     }
 
     /** It is on the list, and has yet to read what they have granted. */
     @Test
     void whoWasJustLetInGoesOnWhenAllOthersCrash() {
-        Stage stage = new Stage(1, new DatabaseArbiter(Duration.ofMinutes(10)));
+        Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         SimNode late = stage.simulation().join();
         stage.lose((from, way) -> way.to(late) && way.message() instanceof VotingMessage.TableAnswer);
         stage.await("let in", () -> stage.a().quorum().required() == 4);
@@ -127,7 +129,7 @@ class ArbiterSimulationTest {
     /** It was replaced by the other side, and would not notice if both had one number. */
     @Test
     void onlyOneSideGoesOnWhenTheDatabaseHasForgottenTheLastRuling() {
-        Stage stage = new Stage(1, ARBITER);
+        Stage stage = new Stage(Seeds.one(), ARBITER);
         SimArbiter arbiter = stage.simulation().arbiter();
         arbiter.cut(stage.b(), Duration.ofSeconds(3));
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);

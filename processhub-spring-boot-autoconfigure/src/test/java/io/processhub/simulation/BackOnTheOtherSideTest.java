@@ -2,11 +2,11 @@ package io.processhub.simulation;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.protocol.Signal;
@@ -25,7 +25,7 @@ class BackOnTheOtherSideTest {
      * and comes back beside the one that is cut off.
      */
     private static void oneBackBesideTheOutdated(PartitionToleranceStrategy tolerance) {
-        Stage stage = new Stage(1, tolerance);
+        Stage stage = new Stage(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.run(key, stage.a());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
@@ -49,7 +49,7 @@ class BackOnTheOtherSideTest {
     @ParameterizedTest
     @ValueSource(ints = { 1, 2 })
     void someOfFive(int back) {
-        Stage stage = new Stage(1, new MajorityQuorum(5, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
@@ -71,7 +71,7 @@ class BackOnTheOtherSideTest {
      */
     @Test
     void twoBackBesideTheOneThatHasNotHeardOfTheNewSize() {
-        Stage stage = new Stage(1, new MajorityQuorum(5, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
@@ -91,7 +91,7 @@ class BackOnTheOtherSideTest {
      */
     @Test
     void threeBackOnBothSidesOfTwoThatAreLeft() {
-        Stage stage = new Stage(1, new MajorityQuorum(5, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
@@ -112,7 +112,7 @@ class BackOnTheOtherSideTest {
      */
     @Test
     void epochsOfOneThatComesBackWithASlowClock() {
-        IntStream.range(0, 8).forEach((seed) -> {
+        Seeds.play(8, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             ChildKey key = stage.child(stage.b(), stage.a());
             stage.run(key, stage.b());

@@ -27,7 +27,7 @@ class CordonTest {
 
     private static final Duration SOON = Duration.ofSeconds(4);
 
-    private final Simulation simulation = new Simulation(1, null, new Divergence());
+    private final Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());
 
     private final SimNode first = this.simulation.join();
 

@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Member;
+import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class DeploymentTest {
 
     private static final Duration STEP = Duration.ofMillis(50);
 
-    private final Simulation simulation = new Simulation(1, null, new Divergence());
+    private final Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());
 
     private final Map<ChildKey, String> places = new HashMap<>();
 

@@ -213,7 +213,7 @@ class ElectorateStoriesTest {
 
     @Test
     void whereNotAllMayVoteThereIsAWarning() {
-        Stage stage = new Stage(1, new StaticQuorum(2, false));
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
         stage.join();
         assertThat(stage.simulation().trace()).filteredOn((line) -> line.contains("only 3 of 4 members vote"))
@@ -222,7 +222,7 @@ class ElectorateStoriesTest {
 
     @Test
     void whoComesForALostVoterIsNoReasonToWarn() {
-        Stage stage = new Stage(1, new StaticQuorum(2, false));
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         stage.simulation().kill(stage.c());
         stage.join();
         assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));

@@ -2,6 +2,7 @@ package io.processhub.simulation;
 
 import io.processhub.ChildKey;
 import io.processhub.Claim;
+import io.processhub.Seeds;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.protocol.Signal;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class FencedChildStoryTest {
 
     @Test
     void anotherIncarnationActsInItsPlaceAndNobodyTakesItOver() {
-        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());
         long epoch = stage.b().active().getOrDefault(key, 0L);

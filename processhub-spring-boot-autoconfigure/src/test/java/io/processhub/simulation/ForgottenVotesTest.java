@@ -18,7 +18,7 @@ class ForgottenVotesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private final Stage stage = new Stage(1, new MajorityQuorum(5, true));
+    private final Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
 
     private final SimNode d = this.stage.join();
 

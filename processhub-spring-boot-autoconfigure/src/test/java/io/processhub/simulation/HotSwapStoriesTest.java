@@ -212,6 +212,7 @@ class HotSwapStoriesTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void aWishOutlivesTheEndOfAnEarlierOne(PartitionToleranceStrategy tolerance) {
+        // with other seeds the simulated child may refuse the one move that is asked for
         Stage stage = new Stage(1, tolerance, new HotSwap(true));
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.start(key, stage.a());

@@ -8,6 +8,7 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.protocol.Message;
@@ -26,7 +27,7 @@ class LateStartStoryTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void oneThatNobodyWaitsForLeavesNothingBehind(PartitionToleranceStrategy tolerance) {
-        Stage stage = new Stage(1, tolerance);
+        Stage stage = new Stage(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.simulation()
             .network()
@@ -44,7 +45,7 @@ class LateStartStoryTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void oneOfTheConfigurationDoesNotUndoAStopThatOvertakesIt(PartitionToleranceStrategy tolerance) {
-        Stage stage = new Stage(1, tolerance);
+        Stage stage = new Stage(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.start(key, stage.b());
         stage.await("the first start", () -> stage.c().view().row(key) != null);
@@ -63,7 +64,7 @@ class LateStartStoryTest {
 
     @Test
     void oneOfTheConfigurationStaysThoughWhoAskedForItWasCutOffBeforeTheAnswer() {
-        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         Simulation simulation = stage.simulation();
         ChildKey key = stage.child(stage.b(), stage.a());
         simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));

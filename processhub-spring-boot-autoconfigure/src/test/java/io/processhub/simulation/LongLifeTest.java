@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.processhub.LongRun;
+import io.processhub.Seeds;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
@@ -31,7 +32,8 @@ class LongLifeTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void inTheEndAllViewsAreEqualAndSayWhatRuns(SynchronizationStrategy strategy) {
-        assertThat(Chaos.live(1, ACTIONS, strategy)).as("calls that were answered").isGreaterThan(ACTIONS / 10);
+        assertThat(Chaos.live(Seeds.one(), ACTIONS, strategy)).as("calls that were answered")
+            .isGreaterThan(ACTIONS / 10);
     }
 
     @Test

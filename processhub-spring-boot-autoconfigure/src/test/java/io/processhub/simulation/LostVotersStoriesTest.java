@@ -35,7 +35,7 @@ class LostVotersStoriesTest {
     @ParameterizedTest
     @MethodSource
     void whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo(PartitionToleranceStrategy tolerance, int lost) {
-        Stage stage = new Stage(1, tolerance);
+        Stage stage = new Stage(Seeds.one(), tolerance);
         stage.run(KEY, stage.a());
         Stream.of(stage.a(), stage.b()).limit(lost).forEach(stage.simulation()::kill);
         stage.join();
@@ -56,7 +56,7 @@ class LostVotersStoriesTest {
     /** It does not have to wait until the others are missed. */
     @Test
     void whoSaysHowManyAreLeftMeansThoseWhoAnswer() {
-        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         stage.run(KEY, stage.a());
         stage.lose((from, way) -> from != stage.c());
         stage.await("no quorum", () -> !stage.c().quorum().held());
@@ -126,7 +126,7 @@ class LostVotersStoriesTest {
     /** They live, and are cut off. */
     @Test
     void nobodyIsTakenForGoneWhoseNameTwoHad() {
-        Stage stage = new Stage(1, new StaticQuorum(2, false));
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         stage.run(KEY, stage.a());
         List<SimNode> others = List.of(stage.a(), stage.b());
         List<SimNode> doubles = others.stream().map(stage.simulation()::comeBackElsewhere).toList();
@@ -141,7 +141,7 @@ class LostVotersStoriesTest {
     /** They do not hear each other, though the cluster has not parted yet. */
     @Test
     void nobodyBeginsAnewBesideVotersWhoAreEnough() {
-        Stage stage = new Stage(1, new MajorityQuorum(1, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(1, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());

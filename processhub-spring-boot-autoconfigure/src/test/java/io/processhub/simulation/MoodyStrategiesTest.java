@@ -47,7 +47,7 @@ class MoodyStrategiesTest {
                 .forEach((method) -> methods.add(contract.getSimpleName() + "." + method.getName()));
         }
         methods.removeAll(ASKED_ELSEWHERE);
-        // some are asked in few lives
+        // some are asked in few lives; these fixed seeds are known to reach them
         for (long seed = SEEDS; seed < MOST_SEEDS && !thrown.equals(methods); seed++) {
             play(seed, thrown);
         }

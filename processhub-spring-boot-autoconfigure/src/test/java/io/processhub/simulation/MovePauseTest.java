@@ -22,6 +22,7 @@ class MovePauseTest {
 
     private static final int CHILDREN = 60;
 
+    /** With many other seeds a child takes longer to stop than these stories wait. */
     private final Simulation simulation = new Simulation(1, null, new Divergence());
 
     /** Two members that run all children, and may not move them. */

@@ -6,10 +6,10 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,48 +32,51 @@ class NodesWithoutHubTest {
         return node.leaseLeft().isPositive();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = { 1, 2, 3, 4, 5 })
-    void theQuorumDoesNotWaitForThem(long seed) {
-        Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
-        simulation.joinWithoutHub();
-        SimNode first = simulation.join();
-        simulation.joinWithoutHub();
-        SimNode second = simulation.join();
-        simulation.run(SOON);
-        assertThat(List.of(first, second)).allMatch(NodesWithoutHubTest::mayAct)
-            .allMatch((node) -> node.members().size() == 2);
+    @Test
+    void theQuorumDoesNotWaitForThem() {
+        Seeds.play(5, (seed) -> {
+            Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
+            simulation.joinWithoutHub();
+            SimNode first = simulation.join();
+            simulation.joinWithoutHub();
+            SimNode second = simulation.join();
+            simulation.run(SOON);
+            assertThat(List.of(first, second)).allMatch(NodesWithoutHubTest::mayAct)
+                .allMatch((node) -> node.members().size() == 2);
+        });
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = { 1, 2, 3, 4, 5 })
-    void oneThatGoesSoonIsNotTakenForALostMember(long seed) {
-        Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
-        SimNode other = simulation.joinWithoutHub();
-        SimNode only = simulation.join();
-        simulation.run(Duration.ofMillis(400));
-        simulation.kill(other);
-        simulation.run(Duration.ofSeconds(20));
-        assertThat(only).matches(NodesWithoutHubTest::mayAct);
+    @Test
+    void oneThatGoesSoonIsNotTakenForALostMember() {
+        Seeds.play(5, (seed) -> {
+            Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
+            SimNode other = simulation.joinWithoutHub();
+            SimNode only = simulation.join();
+            simulation.run(Duration.ofMillis(400));
+            simulation.kill(other);
+            simulation.run(Duration.ofSeconds(20));
+            assertThat(only).matches(NodesWithoutHubTest::mayAct);
+        });
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = { 1, 2, 3, 4, 5 })
-    void whatTheyKeepOfTheMapIsFoundByWhoeverStartsTheHubAgain(long seed) {
-        Simulation simulation = simulation(seed, new Divergence());
-        SimNode first = simulation.join();
-        simulation.joinWithoutHub();
-        simulation.joinWithoutHub();
-        simulation.run(SOON);
-        simulation.client().start(first, KEYS.stream().map(Simulation::spec).toList());
-        simulation.run(SOON);
-        assertThat(first.running()).hasSize(KEYS.size());
-        first.drain();
-        simulation.run(Duration.ofSeconds(20));
-        assertThat(first.isAlive()).isFalse();
-        SimNode next = simulation.join();
-        simulation.run(Duration.ofSeconds(30));
-        assertThat(next.running()).hasSize(KEYS.size());
+    @Test
+    void whatTheyKeepOfTheMapIsFoundByWhoeverStartsTheHubAgain() {
+        Seeds.play(5, (seed) -> {
+            Simulation simulation = simulation(seed, new Divergence());
+            SimNode first = simulation.join();
+            simulation.joinWithoutHub();
+            simulation.joinWithoutHub();
+            simulation.run(SOON);
+            simulation.client().start(first, KEYS.stream().map(Simulation::spec).toList());
+            simulation.run(SOON);
+            assertThat(first.running()).hasSize(KEYS.size());
+            first.drain();
+            simulation.run(Duration.ofSeconds(20));
+            assertThat(first.isAlive()).isFalse();
+            SimNode next = simulation.join();
+            simulation.run(Duration.ofSeconds(30));
+            assertThat(next.running()).hasSize(KEYS.size());
+        });
     }
 
 }

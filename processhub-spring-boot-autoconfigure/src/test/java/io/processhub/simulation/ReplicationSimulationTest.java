@@ -79,7 +79,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void theActiveRoleStaysWhereItIsWhenMembersComeBack(PartitionToleranceStrategy tolerance) {
-        Simulation simulation = new Simulation(1, null, tolerance);
+        Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
         simulation.network().calm();
         simulation.setup().moveBy(new HotSwap(true));
         simulation.setup().replicateBy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));

@@ -100,7 +100,7 @@ class SuccessorsFirstTest {
 
     @Test
     void aSuccessorInACrashLoopKeepsNobodyFromLeaving() {
-        Stage stage = new Stage(1, new MajorityQuorum(3, true));
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         SimNode successor = replace(stage, List.of(stage.a())).getFirst();
         for (int i = 0; i < 12; i++) {
             stage.pass(800);

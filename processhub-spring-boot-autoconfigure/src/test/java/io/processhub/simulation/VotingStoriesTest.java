@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildError;
@@ -49,7 +48,7 @@ class VotingStoriesTest {
     @ParameterizedTest
     @MethodSource("threeOfFive")
     void aSplitRightAfterAnotherOneHasASideWithAQuorum(PartitionToleranceStrategy tolerance) {
-        Stage stage = new Stage(1, tolerance);
+        Stage stage = new Stage(Seeds.one(), tolerance);
         SimNode d = stage.join();
         SimNode e = stage.join();
         ChildKey key = stage.child(stage.a(), stage.b());
@@ -69,8 +68,9 @@ class VotingStoriesTest {
      */
     @Test
     void whoLeavesAsItIsLetInIsNotWaitedFor() {
+        long seed = Seeds.one();
         IntStream.range(0, 100).parallel().forEach((step) -> {
-            Stage stage = new Stage(1, new MajorityQuorum(1, true));
+            Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
             stage.run(key, stage.a());
             stage.c().drain();
@@ -131,15 +131,16 @@ class VotingStoriesTest {
     /** Also one that comes when the lease is over, and the member has yet to say so. */
     @Test
     void whenTheQuorumIsAboutToGoEveryStartIsRefusedSoonToo() {
-        LongStream.range(0, 130).parallel().forEach((seed) -> {
+        Seeds.play(130, (seed) -> {
+            int millis = 10 * Math.floorMod(seed, 130);
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.c(), stage.b());
             Stream.of(stage.a(), stage.b())
                 .forEach((other) -> stage.simulation().network().cut(other, stage.c(), Duration.ofSeconds(30)));
-            stage.pass((int) seed * 10);
+            stage.pass(millis);
             stage.start(key, stage.c());
             stage.pass(3000);
-            assertThat(stage.simulation().client().errors()).as("errors, %d ms after the cut", seed * 10)
+            assertThat(stage.simulation().client().errors()).as("errors, %d ms after the cut", millis)
                 .singleElement()
                 .isInstanceOf(ChildError.NoQuorum.class);
         });
@@ -218,6 +219,7 @@ class VotingStoriesTest {
     void theStoryShowsTheMistake(Mutant mutant) throws ReflectiveOperationException {
         MutantLoader loader = new MutantLoader(mutant);
         long found = 0;
+        // a share of a fixed sample: not every seed shows the mistake
         for (long seed = 0; seed < SEEDS_WITH_MISTAKE && found <= SEEDS_WITH_MISTAKE / 2; seed++) {
             found += isShown(loader, seed) ? 1 : 0;
         }

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,11 +37,13 @@ class GossipTest {
     @ValueSource(ints = { 4, 5, 10, 1000 })
     void threeDifferentOnesOfManyAreChosen(int others) {
         List<Member> members = members(others);
-        for (long seed = -100; seed < 100; seed++) {
-            List<Member> chosen = this.gossip.recipients(members, seed);
-            assertThat(new HashSet<>(chosen)).hasSize(3).isSubsetOf(members);
-            assertThat(this.gossip.recipients(members, seed)).isEqualTo(chosen);
-        }
+        Seeds.play(100, (seed) -> {
+            for (long signed : new long[] { seed, -1 - seed }) {
+                List<Member> chosen = this.gossip.recipients(members, signed);
+                assertThat(new HashSet<>(chosen)).hasSize(3).isSubsetOf(members);
+                assertThat(this.gossip.recipients(members, signed)).isEqualTo(chosen);
+            }
+        });
     }
 
     @ParameterizedTest
@@ -48,6 +51,7 @@ class GossipTest {
     void everyoneIsChosenEquallyOften(int others) {
         List<Member> members = members(others);
         Map<Member, Integer> chosen = new HashMap<>();
+        // a fixed sample: another one may be outside the bounds by chance
         for (int seed = 0; seed < 1000 * others; seed++) {
             this.gossip.recipients(members, seed).forEach((member) -> chosen.merge(member, 1, Integer::sum));
         }

@@ -10,6 +10,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
+import io.processhub.Seeds;
 import io.processhub.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class RegistryBucketTest {
 
     @Test
     void afterManyChangesItHoldsWhatASortedMapWould() {
-        Random random = new Random(1);
+        Random random = new Random(Seeds.one());
         SortedMap<ChildKey, ChildRecord> expected = new TreeMap<>();
         RegistryBucket bucket = new RegistryBucket();
         for (int round = 1; round <= 500; round++) {

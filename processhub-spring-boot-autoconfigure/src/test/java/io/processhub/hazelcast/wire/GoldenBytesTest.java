@@ -87,6 +87,7 @@ class GoldenBytesTest {
 
     @SuppressWarnings("unchecked")
     private static String line(String type) {
+        // the bytes that are kept were made from this seed
         Object value = new WireSamples(1, true).of(RECORDS.get(type));
         return JSON.writeValueAsString(new Sample(type, Base64.getEncoder().encodeToString(WireSamples.bytes(value)),
                 (Map<String, Object>) WireSamples.tree(value)));

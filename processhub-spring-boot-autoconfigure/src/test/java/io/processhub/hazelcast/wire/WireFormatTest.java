@@ -13,6 +13,7 @@ import io.processhub.LongRun;
 import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
+import io.processhub.Seeds;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +45,18 @@ class WireFormatTest {
     private record MoreText(String value, long size) {
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = { 1, 2, 3, 4, 5 })
-    void everythingComesBackAsItWas(long seed) {
-        WireSamples samples = new WireSamples(seed, false);
-        for (int i = 0; i < LongRun.size(10, 50); i++) {
-            for (Class<?> kind : WireSamples.kinds()) {
-                Object value = samples.of(kind);
-                Object back = WireSamples.read(kind, WireSamples.bytes(value));
-                assertThat(WireSamples.tree(back)).isEqualTo(WireSamples.tree(value));
+    @Test
+    void everythingComesBackAsItWas() {
+        Seeds.play(5, (seed) -> {
+            WireSamples samples = new WireSamples(seed, false);
+            for (int i = 0; i < LongRun.size(10, 50); i++) {
+                for (Class<?> kind : WireSamples.kinds()) {
+                    Object value = samples.of(kind);
+                    Object back = WireSamples.read(kind, WireSamples.bytes(value));
+                    assertThat(WireSamples.tree(back)).isEqualTo(WireSamples.tree(value));
+                }
             }
-        }
+        });
     }
 
     @Test
