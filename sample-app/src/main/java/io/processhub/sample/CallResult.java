@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param millis how long it took
  * @param error why there was no answer, null if there was one
  */
-record CallResult(Instant time, int status, long millis, @Nullable String error) {
+public record CallResult(Instant time, int status, long millis, @Nullable String error) {
 
     /** An error may quote what a server has sent, which has any length. */
     static final int LONGEST_ERROR = 200;

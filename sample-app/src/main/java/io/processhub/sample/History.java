@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param up how many of them found that the endpoint works
  * @param paused whether it is to call nothing
  */
-record History(String log, long calls, long up, boolean paused) {
+public record History(String log, long calls, long up, boolean paused) {
 
-    static final History NONE = new History("", 0, 0, false);
+    public static final History NONE = new History("", 0, 0, false);
 
     /** Most results that are kept. */
     static final int LONGEST = 20;
@@ -31,7 +31,7 @@ record History(String log, long calls, long up, boolean paused) {
     }
 
     /** Its last calls, newest first. */
-    List<CallResult> results() {
+    public List<CallResult> results() {
         return CallLog.read(this.log);
     }
 

@@ -1,7 +1,7 @@
 package io.processhub.sample;
 
 /** What a monitor can be told, wherever it runs. */
-interface Pausable {
+public interface Pausable {
 
     /** Calls nothing until {@link #resume()}, also after a move or a crash. */
     void pause();

@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
 
 /** The monitors that run on this member, and what they found. */
 @Component
-final class RunningMonitors {
+public final class RunningMonitors {
 
     private static final Logger log = LoggerFactory.getLogger(RunningMonitors.class);
 
@@ -76,7 +76,7 @@ final class RunningMonitors {
     }
 
     /** What these monitors found, but for those that do not run here, or not yet. */
-    Map<String, History> found(List<String> monitors) {
+    public Map<String, History> found(List<String> monitors) {
         Map<String, History> found = new HashMap<>();
         monitors.forEach((id) -> find(ChildKey.of(id)).ifPresent((history) -> found.put(id, history)));
         return found;

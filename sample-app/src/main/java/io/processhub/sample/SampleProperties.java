@@ -20,11 +20,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * if not set
  */
 @ConfigurationProperties("sample")
-record SampleProperties(@DefaultValue("true") boolean demo, @DefaultValue("10s") Duration timeout,
+public record SampleProperties(@DefaultValue("true") boolean demo, @DefaultValue("10s") Duration timeout,
         @DefaultValue("2s") Duration memberTimeout, @DefaultValue("5s") Duration checkpointInterval,
         @DefaultValue("256") int callsAtOnce, @Nullable String database) {
 
-    SampleProperties {
+    public SampleProperties {
         requirePositive("sample.timeout", timeout);
         requirePositive("sample.member-timeout", memberTimeout);
         requirePositive("sample.checkpoint-interval", checkpointInterval);

@@ -23,7 +23,7 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  * active.
  */
 @HubProcess(UptimeMonitor.TYPE)
-class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<History>, RoleAware, Pausable {
+public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<History>, RoleAware, Pausable {
 
     static final String TYPE = "uptime-monitor";
 
@@ -228,13 +228,13 @@ class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<Histor
      * runs the monitor
      * @param interval time from one call to the next, from 100 ms to 1 day
      */
-    record Args(String url, Duration interval) {
+    public record Args(String url, Duration interval) {
 
         static final Duration SHORTEST = Duration.ofMillis(100);
 
         static final Duration LONGEST = Duration.ofDays(1);
 
-        Args {
+        public Args {
             TargetUrl.require(url);
             if (interval == null || interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
                 throw new IllegalArgumentException("interval: "

@@ -22,6 +22,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a member serves to those who look at the map; {@link MapIT} looks at it. */
 class MapTest extends OneMemberTest {
 
+    /** As the README promises. */
+    private static final int MOST_DOTS = 300;
+
     private static final JsonMapper JSON = new JsonMapper();
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -58,14 +61,14 @@ class MapTest extends OneMemberTest {
             assertThat(empty.path("alive").asBoolean()).isTrue();
             assertThat(empty.at("/quorum/held").asBoolean()).isTrue();
             assertThat(empty.at("/segments/0/id")).isEqualTo(member().path("id"));
-            assertThat(this.api.postJson(start(0, MapView.MOST_DOTS)).status()).isEqualTo(201);
-            JsonNode full = until(next, MapView.MOST_DOTS);
-            assertThat(full.path("dots")).hasSize(MapView.MOST_DOTS)
+            assertThat(this.api.postJson(start(0, MOST_DOTS)).status()).isEqualTo(201);
+            JsonNode full = until(next, MOST_DOTS);
+            assertThat(full.path("dots")).hasSize(MOST_DOTS)
                 .allSatisfy((dot) -> assertThat(dot.path("runs").asBoolean()).isTrue());
-            assertThat(this.api.postJson(start(MapView.MOST_DOTS, 1)).status()).isEqualTo(201);
-            JsonNode tooMany = until(next, MapView.MOST_DOTS + 1);
+            assertThat(this.api.postJson(start(MOST_DOTS, 1)).status()).isEqualTo(201);
+            JsonNode tooMany = until(next, MOST_DOTS + 1);
             assertThat(tooMany.path("dots")).isEmpty();
-            assertThat(tooMany.at("/segments/0/active").asInt()).isEqualTo(MapView.MOST_DOTS + 1);
+            assertThat(tooMany.at("/segments/0/active").asInt()).isEqualTo(MOST_DOTS + 1);
         }
     }
 

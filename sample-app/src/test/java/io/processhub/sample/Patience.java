@@ -9,12 +9,12 @@ import org.awaitility.core.ConditionFactory;
  * How long tests wait for a condition before they fail; generous, for machines that are
  * busy.
  */
-final class Patience {
+public final class Patience {
 
     private Patience() {
     }
 
-    static ConditionFactory await() {
+    public static ConditionFactory await() {
         return Awaitility.await().atMost(Duration.ofSeconds(120)).pollInterval(Duration.ofMillis(100));
     }
 

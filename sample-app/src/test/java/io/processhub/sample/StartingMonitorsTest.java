@@ -134,7 +134,7 @@ class StartingMonitorsTest extends OneMemberTest {
 
     @Test
     void aBodyThatIsTooLongIsRefused() {
-        problem(this.api.postCsv("x".repeat(Upload.LONGEST + 1)), 413, "body: more than 16 MB");
+        problem(this.api.postCsv("x".repeat(16 * 1024 * 1024 + 1)), 413, "body: more than 16 MB");
     }
 
     @Test

@@ -18,7 +18,7 @@ import com.sun.net.httpserver.HttpServer;
  * The endpoints that are monitored: one HTTP server that remembers who called when, by
  * which right.
  */
-final class Target implements AutoCloseable {
+public final class Target implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -40,7 +40,7 @@ final class Target implements AutoCloseable {
     record Call(String child, String member, long epoch, int incarnation, long asked, long nanos) {
     }
 
-    Target() throws IOException {
+    public Target() throws IOException {
         this(InetAddress.getLoopbackAddress());
     }
 
@@ -84,7 +84,7 @@ final class Target implements AutoCloseable {
         return exchange.getRequestHeaders().getFirst("X-ProcessHub-" + name);
     }
 
-    String url(String path) {
+    public String url(String path) {
         InetSocketAddress address = this.server.getAddress();
         return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + path;
     }

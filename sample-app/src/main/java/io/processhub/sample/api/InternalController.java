@@ -1,0 +1,50 @@
+package io.processhub.sample.api;
+
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ProcessHubTemplate;
+import io.processhub.sample.History;
+import io.processhub.sample.RunningMonitors;
+
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** What members ask each other. Of no use to anyone else. */
+@RestController
+final class InternalController {
+
+    static final String RESULTS = "/internal/results";
+
+    static final String SELF = "/internal/member";
+
+    private final RunningMonitors running;
+
+    private final ProcessHubTemplate hub;
+
+    InternalController(RunningMonitors running, ProcessHubTemplate hub) {
+        this.running = running;
+        this.hub = hub;
+    }
+
+    /**
+     * What a member says of itself.
+     *
+     * @param member boot id
+     */
+    record Self(String member) {
+    }
+
+    @GetMapping(SELF)
+    Self self() {
+        return new Self(this.hub.localMember().id().value());
+    }
+
+    @PostMapping(RESULTS)
+    Map<String, History> results(@RequestBody List<String> monitors) {
+        return this.running.found(monitors);
+    }
+
+}

@@ -1,0 +1,134 @@
+package io.processhub.sample.api;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+import io.processhub.ChildSpec;
+import io.processhub.StartResult;
+import io.processhub.sample.input.InvalidInputException;
+import io.processhub.sample.input.MonitorBatch;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.multipart.MultipartFile;
+import org.springframework.web.util.UriUtils;
+
+/**
+ * The monitors, on whichever member they run. A call that starts several checks all of
+ * them first and starts none if one is wrong (400). It answers 201 if all were started;
+ * otherwise the worst status of one of them, 409 where ids exist already, and a list that
+ * says for each what became of it.
+ */
+@RestController
+@RequestMapping("/monitors")
+final class MonitorController {
+
+    private static final int LONGEST_PAGE = 1000;
+
+    private final Monitors monitors;
+
+    private final MonitorMode mode;
+
+    MonitorController(Monitors monitors, MonitorMode mode) {
+        this.monitors = monitors;
+        this.mode = mode;
+    }
+
+    @PostMapping(consumes = "application/json")
+    ResponseEntity<StartReport> start(InputStream body, @RequestParam @Nullable String mode) throws IOException {
+        this.mode.require(mode);
+        return startAll(MonitorBatch.ofJson(Upload.read(body)));
+    }
+
+    /**
+     * Browsers, spreadsheets and curl name CSV in all these ways. The body comes first: a
+     * parameter would be looked for in a form.
+     */
+    @PostMapping(path = "/import", consumes = { "text/*", "application/csv", "application/vnd.ms-excel",
+            "application/octet-stream", "application/x-www-form-urlencoded" })
+    ResponseEntity<StartReport> importFile(InputStream body, @RequestParam @Nullable String mode,
+            @RequestHeader("Content-Type") MediaType type) throws IOException {
+        this.mode.require(mode);
+        return startAll(MonitorBatch.ofCsv(Upload.read(body), type.getCharset()));
+    }
+
+    @PostMapping(path = "/import", consumes = "multipart/form-data")
+    ResponseEntity<StartReport> upload(@RequestParam MultipartFile file, @RequestParam @Nullable String mode)
+            throws IOException {
+        this.mode.require(mode);
+        return startAll(MonitorBatch.ofCsv(file.getBytes(), charset(file.getContentType())));
+    }
+
+    private static @Nullable Charset charset(@Nullable String type) {
+        return (type != null) ? MediaType.parseMediaType(type).getCharset() : null;
+    }
+
+    private ResponseEntity<StartReport> startAll(List<ChildSpec> specs) {
+        StartResult result = this.monitors.start(specs);
+        if (!result.isOk()) {
+            throw Problems.notStarted(specs.size(), result);
+        }
+        String id = (specs.size() == 1) ? "/" + UriUtils.encode(specs.getFirst().key().value(), StandardCharsets.UTF_8)
+                : "";
+        return ResponseEntity.created(URI.create("/monitors" + id)).body(StartReport.of(result));
+    }
+
+    @GetMapping
+    MonitorPage list(@RequestParam @Nullable String tag, @RequestParam(defaultValue = "") String after,
+            @RequestParam(defaultValue = "100") int limit) {
+        return this.monitors.page(tag, after, requireLimit(limit));
+    }
+
+    /** The same with what they found: asks the members that run them. */
+    @GetMapping(params = "with=results")
+    MonitorReport.Page reports(@RequestParam @Nullable String tag, @RequestParam(defaultValue = "") String after,
+            @RequestParam(defaultValue = "50") int limit) {
+        return this.monitors.reports(tag, after, requireLimit(limit));
+    }
+
+    private static int requireLimit(int limit) {
+        if (limit < 1 || limit > LONGEST_PAGE) {
+            throw new InvalidInputException("limit: " + limit + " (expected: from 1 to " + LONGEST_PAGE + ")");
+        }
+        return limit;
+    }
+
+    @GetMapping("/{id}")
+    MonitorReport report(@PathVariable String id) {
+        return this.monitors.report(id);
+    }
+
+    @PostMapping("/{id}/pause")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void pause(@PathVariable String id) {
+        this.monitors.pause(id, true);
+    }
+
+    @PostMapping("/{id}/resume")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void resume(@PathVariable String id) {
+        this.monitors.pause(id, false);
+    }
+
+    @DeleteMapping("/{id}")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void stop(@PathVariable String id) {
+        this.monitors.stop(id);
+    }
+
+}

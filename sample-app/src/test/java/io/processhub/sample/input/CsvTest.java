@@ -1,0 +1,104 @@
+package io.processhub.sample.input;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** Tables as people and spreadsheets save them. */
+class CsvTest {
+
+    private static final List<String> COLUMNS = List.of("id", "url");
+
+    private static List<List<String>> read(String text) {
+        Csv table = Csv.read(text, COLUMNS);
+        return table.rows()
+            .stream()
+            .map((row) -> List.of(String.valueOf(table.field(row, "id")), String.valueOf(table.field(row, "url"))))
+            .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "id,url\na,x\nb,y", "id,url\r\na,x\r\nb,y\r\n", "id,url\ra,x\rb,y\r", "ID;Url\na;x\nb;y",
+            "id\turl\na\tx\nb\ty", "id|url\na|x\nb|y", "sep=;\nid;url\na;x\nb;y", "url,id\nx,a\ny,b",
+            " id , url \n a , x \n b , y ", "id, url\na, \"x\"\nb, \"y\"", "id,url,note\na,x,old\nb,y,",
+            "id,url,\na,x,\nb,y,", "\n\nid,url\n\na,x\n,\n\nb,y\n,\n", "Our sites\n\nid,url\na,x\nb,y",
+            "\"id\",\"url\"\n\"a\",\"x\"\n\"b\",\"y\"" })
+    void theSameTableIsReadInEveryForm(String text) {
+        assertThat(read(text)).containsExactly(List.of("a", "x"), List.of("b", "y"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(chars = { ',', ';', '\t', '|' })
+    void quotesGoWithEverySeparator(char separator) {
+        for (String text : List.of("'id'_'url'\r\n'a_b'_'x'\r\n", "id_url\n'a_b'_x", "'Our sites'_\nid_url\n'a_b'_x",
+                "'id'_'note'_'url'\n'a_b'__'x'", "note_id_url\n_'a_b'_x")) {
+            assertThat(read(text.replace('\'', '"').replace('_', separator))).as(text)
+                .containsExactly(List.of("a" + separator + "b", "x"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "id,url,note\na,x,\nb,y,\"oops\nc,z,\n", "id;url\na;x\n\"b\"c;y\n" })
+    void aStrayQuoteSwallowsNothing(String text) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read(text))
+            .withMessageContainingAll("after line 2: ", "a quote at both ends");
+    }
+
+    @Test
+    void ofTwoColumnsWithOneNameNoneIsChosen() {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read("id,url,URL\na,x,y"))
+            .withMessage("line 1: several columns url (expected: one)");
+        byte[] file = "id,url,interval,tags,tags\na,self:/,1s,x,y".getBytes(StandardCharsets.UTF_8);
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> MonitorBatch.ofCsv(file, null))
+            .withMessage("header: several columns tags (expected: one)");
+    }
+
+    @Test
+    void quotedFieldsHoldSeparatorsLineBreaksAndDoubledQuotes() {
+        assertThat(read("id,url\n\"a,b\",\"say \"\"hi\"\"\r\nnow\"\n"))
+            .containsExactly(List.of("a,b", "say \"hi\"\r\nnow"));
+    }
+
+    @Test
+    void linesAreCountedWhereRowsBegin() {
+        assertThat(Csv.read("id,url\n\"b\nb\nb\",x\n\nc,y\n", COLUMNS).rows()).extracting(Csv.Row::line)
+            .containsExactly(2, 6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "", "\n", "id,link\na,x", "name,url\n\"a\",x", "a,x\nb,y" })
+    void aHeaderIsNeeded(String text) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> Csv.read(text, COLUMNS))
+            .withMessage("line 1: '" + text.lines().findFirst().orElse("")
+                    + "' (expected: a header with the columns id,url)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE" })
+    void theEncodingIsFoundByItsMark(String encoding) {
+        byte[] file = "id,url\nZürich 東京,x".getBytes(Charset.forName(encoding));
+        assertThat(TextFile.read(file, null)).isEqualTo("id,url\nZürich 東京,x");
+    }
+
+    @Test
+    void aMarkIsNoPartOfTheText() {
+        assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_8), null)).isEqualTo("id");
+        assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_16LE), null)).isEqualTo("id");
+    }
+
+    @Test
+    void otherEncodingsHaveToBeNamed() {
+        byte[] file = "Zürich".getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(TextFile.read(file, StandardCharsets.ISO_8859_1)).isEqualTo("Zürich");
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> TextFile.read(file, null))
+            .withMessageContainingAll("file: not in UTF-8", "\"CSV UTF-8\"", "charset=windows-1252");
+    }
+
+}

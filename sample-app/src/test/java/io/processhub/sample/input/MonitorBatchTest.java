@@ -1,0 +1,132 @@
+package io.processhub.sample.input;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildSpec;
+import io.processhub.sample.UptimeMonitor.Args;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+class MonitorBatchTest {
+
+    private static final String URL = "http://a.example";
+
+    private static final String GOOD = "{'id':'good','url':'http://a.example','interval':'1s'}";
+
+    /** With single quotes, which are easier to read here. */
+    private static List<ChildSpec> json(String body) {
+        return MonitorBatch.ofJson(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<ChildSpec> csv(String rows) {
+        return MonitorBatch.ofCsv(("id,url,interval\n" + rows).getBytes(StandardCharsets.UTF_8), null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "5s,PT5S", "500ms,PT0.5S", "1m30s,PT1M30S", "PT5S,PT5S", "1d,P1D", "5 s,PT5S" })
+    void intervalsHaveUnits(String text, Duration interval) {
+        assertThat(csv("a," + URL + "," + text)).extracting(ChildSpec::args).containsExactly(new Args(URL, interval));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "EUR/USD", "Büro Köln", "東京", "a\\b", "50% off", "C#; C++ & more?", "🚀", "import" })
+    void idsAreWhatPeopleNameThings(String id) {
+        assertThat(csv("\"" + id + "\"," + URL + ",1s")).extracting((spec) -> spec.key().value()).containsExactly(id);
+        assertThat(json(GOOD.replace("good", id.replace("\\", "\\\\")))).extracting((spec) -> spec.key().value())
+            .containsExactly(id);
+    }
+
+    @Test
+    void tagsReachTheSpec() {
+        assertThat(json(GOOD.replace("}", ",'tags':['x','y']}")).getFirst().tags()).containsExactly("x", "y");
+        assertThat(json(GOOD.replace("}", ",'tags':'x'}")).getFirst().tags()).containsExactly("x");
+        assertThat(MonitorBatch
+            .ofCsv("tags,id,url,interval\nx y;z,a,http://a.example,1s".getBytes(StandardCharsets.UTF_8), null)
+            .getFirst()
+            .tags()).containsExactly("x", "y", "z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`',
+            textBlock = """
+                    {'id':'a','interval':'1s'}                  | url: missing (expected: text that is not blank)
+                    {'id':'a','url':'URL'}                      | interval: missing
+                    {'id':'a','url':'URL','interval':'5'}       | interval: 5 (expected: a number with a unit such as 500ms or 5s, or ISO such as PT5S)
+                    {'id':'a','url':'URL','interval':5}         | interval: 5 (expected: a number with a unit
+                    {'id':'a','url':'URL','interval':'soon'}    | interval: soon (expected: a number
+                    {'id':'a','url':'URL','interval':'99999999999999999999d'} | interval: 99999999999999999999d (expected: a number
+                    {'id':'a','url':'URL','interval':'-1s'}     | interval: -1s (expected: from 100ms to 1d)
+                    {'id':'a','url':'ftp:','interval':'1s'}     | url: Expected scheme-specific part (expected: http
+                    {'url':'URL','interval':'1s'}               | id: missing (expected: text that is not blank)
+                    {'id':' ','url':'URL','interval':'1s'}      | id: blank (expected: text that is not blank)
+                    {'id':'..','url':'URL','interval':'1s'}     | id: .. (expected: a name in one line, and neither . nor ..)
+                    {'id':{},'url':'URL','interval':'1s'}       | id: {} (expected: text)
+                    {'id':'a','url':'URL','interval':'1s','tags':['x',null]} | tags: missing
+                    {'name':'a'}                                | name: no such property (expected: id, url, interval, tags)
+                    null                                        | null (expected: an object with id, url and interval)
+                    5                                           | 5 (expected: an object with id, url and interval)
+                    {'id':'good','url':'URL','interval':'1s'}   | id: good (expected: one that does not stand in monitor 1 already)
+                    """)
+    void wrongValuesAreRefusedWithPlaceNameValueAndWhatWasExpected(String wrong, String message) {
+        assertThatExceptionOfType(InvalidInputException.class)
+            .isThrownBy(() -> json("[" + GOOD + "," + wrong.replace("URL", URL) + "]"))
+            .withMessageStartingWith("monitor 2: " + message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                     | body: empty (expected: an object with id
+            {'id':                 | body: no JSON, line 1, column 7: Unexpected end-of-input
+            [{'id':'a'}            | body: no JSON
+            {'id':'a','id':'b'}    | body: no JSON, line 1, column 15: Duplicate
+            id=a                   | body: no JSON
+            []                     | no monitor (expected: an object
+            """)
+    void whatIsNoJsonIsCalledThat(String body, String message) {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> json(body))
+            .withMessageStartingWith(message)
+            .satisfies((ex) -> assertThat(ex.getMessage()).doesNotContain("java.", "jackson"));
+    }
+
+    @Test
+    void allWrongLinesAreNamedUpToALimit() {
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv("""
+                a,http://a.example,1s
+                b,a.example,1s
+                c,http://a.example
+                d,http://a.example?x=1,2,1s
+                a,http://a.example,1s
+                """)).withMessage("""
+                line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
+                line 4: 2 fields, the first is 'c' (expected: 3, id,url,interval)
+                line 5: 4 fields, the first is 'd' (expected: 3; one with a separator in it needs quotes)
+                line 6: id: a (expected: one that does not stand in line 2 already)""");
+        String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
+        assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
+            .withMessageContaining("line 21: url: x")
+            .withMessageEndingWith("\nand 980 more");
+    }
+
+    @Test
+    void whatIsTooLongIsRefusedAndNotRepeated() {
+        String long1 = "x".repeat(10_000);
+        String tags = IntStream.range(0, 21).mapToObj((i) -> "'t" + i + "'").collect(Collectors.joining(","));
+        for (String wrong : List.of(GOOD.replace("good", long1), GOOD.replace("a.example", "a.example/" + long1),
+                GOOD.replace("1s", long1), GOOD.replace("}", ",'tags':['" + long1 + "']}"),
+                GOOD.replace("}", ",'tags':[" + tags + "]}"))) {
+            assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> json(wrong))
+                .withMessageContaining("(expected: ")
+                .satisfies((ex) -> assertThat(ex.getMessage()).hasSizeLessThan(200));
+        }
+    }
+
+}
