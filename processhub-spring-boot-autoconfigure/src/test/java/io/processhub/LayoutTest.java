@@ -3,6 +3,7 @@ package io.processhub;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +22,10 @@ class LayoutTest {
 
     private static final Path SOURCES = Path.of("src/main/java");
 
+    private static final Path SAMPLE = Path.of("../sample-app/src/main/java");
+
+    private static final Path BENCHMARKS = Path.of("../benchmarks/src/main/java");
+
     private static final int MOST_FILES = 30;
 
     /** So few need no map. */
@@ -29,9 +34,26 @@ class LayoutTest {
     private static final int MOST_LINES = 350;
 
     static List<Path> packages() throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
-            return files.filter((file) -> file.endsWith("package-info.java")).map(Path::getParent).sorted().toList();
+        return directories(sources(SOURCES, SAMPLE, BENCHMARKS));
+    }
+
+    static List<Path> packagesWithMaps() throws IOException {
+        return directories(sources(SOURCES, SAMPLE));
+    }
+
+    private static List<Path> directories(List<Path> files) {
+        return files.stream().map(Path::getParent).distinct().sorted().toList();
+    }
+
+    private static List<Path> sources(Path... roots) throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (Path root : roots) {
+            try (Stream<Path> files = Files.walk(root)) {
+                files.filter((file) -> file.toString().endsWith(".java") || file.toString().endsWith(".kt"))
+                    .forEach(sources::add);
+            }
         }
+        return sources;
     }
 
     static List<Path> classes(Path directory) throws IOException {
@@ -45,10 +67,15 @@ class LayoutTest {
 
     @ParameterizedTest
     @MethodSource("packages")
-    void aPackageIsSmallAndItsPageNamesAllThatIsInIt(Path directory) throws IOException {
+    void aPackageIsSmall(Path directory) throws IOException {
         // what applications use stays where it was released
         boolean released = directory.equals(SOURCES.resolve("io/processhub"));
         assertThat(classes(directory)).hasSizeLessThan(released ? 60 : MOST_FILES);
+    }
+
+    @ParameterizedTest
+    @MethodSource("packagesWithMaps")
+    void thePageOfAPackageNamesAllThatIsInIt(Path directory) throws IOException {
         if (classes(directory).size() <= SMALL) {
             return;
         }
@@ -60,11 +87,18 @@ class LayoutTest {
     @ParameterizedTest
     @MethodSource("packages")
     void aFileIsShort(Path directory) throws IOException {
-        Map<String, Integer> lines = new TreeMap<>();
-        for (Path file : classes(directory)) {
-            lines.put(file.getFileName().toString(), Files.readAllLines(file).size());
+        assertShort(classes(directory));
+    }
+
+    private static void assertShort(List<Path> files) throws IOException {
+        Map<Path, Integer> tooLong = new TreeMap<>();
+        for (Path file : files) {
+            int lines = Files.readAllLines(file).size();
+            if (lines > MOST_LINES) {
+                tooLong.put(file, lines);
+            }
         }
-        assertThat(lines).allSatisfy((file, count) -> assertThat(count).isLessThanOrEqualTo(MOST_LINES));
+        assertThat(tooLong).as("files with more than %d lines", MOST_LINES).isEmpty();
     }
 
 }
