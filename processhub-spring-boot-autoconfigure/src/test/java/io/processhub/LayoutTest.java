@@ -41,6 +41,12 @@ class LayoutTest {
         return directories(sources(SOURCES, SAMPLE));
     }
 
+    static List<Path> testSources() throws IOException {
+        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+            return modules.map((module) -> module.resolve("src/test")).filter(Files::isDirectory).sorted().toList();
+        }
+    }
+
     private static List<Path> directories(List<Path> files) {
         return files.stream().map(Path::getParent).distinct().sorted().toList();
     }
@@ -88,6 +94,12 @@ class LayoutTest {
     @MethodSource("packages")
     void aFileIsShort(Path directory) throws IOException {
         assertShort(classes(directory));
+    }
+
+    @ParameterizedTest
+    @MethodSource("testSources")
+    void aFileOfTestsIsShort(Path root) throws IOException {
+        assertShort(sources(root));
     }
 
     private static void assertShort(List<Path> files) throws IOException {
