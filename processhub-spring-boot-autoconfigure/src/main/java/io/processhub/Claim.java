@@ -18,10 +18,10 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
     /** How a replica fares. */
     public enum State {
 
-        /** Being built: the claim was given, the bean is not ready yet. */
+        /** Slow to start: its bean is not ready a second after the claim was given. */
         STARTING,
 
-        /** Runs. */
+        /** Runs, or was given its claim a moment ago and is being built. */
         RUNNING,
 
         /**

@@ -6,21 +6,25 @@
  * How the hub does it is in the packages below: {@code coordination} decides what a
  * member does next, {@code quorum} whether it may, {@code hub} carries it out,
  * {@code child} runs children. Whoever wants to know, or to change, one thing begins
- * here; the page of a package is its {@code package-info}:
+ * here. Each line names where the whole answer is written, and where it is decided; the
+ * page of a package is its {@code package-info}:
  * <ul>
- * <li>what happens when a member dies or comes: the page of {@code coordination}</li>
- * <li>what a member does that loses its quorum: the page of {@code quorum}</li>
+ * <li>what happens when a member dies or comes: the page of {@code coordination}; decided
+ * in {@code ClaimDecisions}</li>
+ * <li>what a member does that loses its quorum: {@code quorum.QuorumStatus}</li>
  * <li>who may change a child's row in the registry, and how: the page of
- * {@code registry}</li>
- * <li>how a call finds its child, also one that moves: the page of {@code call}</li>
- * <li>how many children move at a time: the page of {@code migration}</li>
- * <li>when a child is restarted, or parked ({@code FAILED} in the registry): the page of
- * {@code restart}</li>
+ * {@code registry}; decided in {@code protocol.RegistryCommand}</li>
+ * <li>how a call finds its child, also one that moves: the page of {@code call}; decided
+ * in {@code CallRoutes}</li>
+ * <li>how many children move at a time: the page of {@code migration}; decided in
+ * {@code coordination.Migration.round}</li>
+ * <li>when a child is restarted, or parked ({@code FAILED} in the registry):
+ * {@code restart.RestartHistory}</li>
  * <li>which thread runs what: the page of {@code hub}</li>
  * <li>a new field of a message: it comes last in its record in {@code protocol.Message}
- * (or {@code VotingMessage}, {@code CallMessage}); the rules are on the page of
- * {@code hazelcast.wire}</li>
- * <li>a new meter: the page of {@code metrics}</li>
+ * (or {@code VotingMessage}, {@code CallMessage}), and nowhere else; the rules are on the
+ * page of {@code hazelcast.wire}</li>
+ * <li>a new meter: {@code metrics.HubMeters}</li>
  * <li>a random test that failed: {@code Seeds}, in this package of the tests</li>
  * </ul>
  *

@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noConstructors;
 
 /** The rules of the architecture, as {@link ArchitectureTest} applies them. */
 final class Architecture {
@@ -261,6 +263,26 @@ final class Architecture {
             }
 
         });
+    }
+
+    /**
+     * Whoever is given another object with open fields can reach and change all in it.
+     */
+    static ArchRule constructorsTakeWhatTheyNeed() {
+        return noConstructors().that()
+            .areDeclaredInClassesThat()
+            .areNotInnerClasses()
+            .should(ArchCondition.from(describe("take an object with open fields",
+                    (constructor) -> constructor.getRawParameterTypes()
+                        .stream()
+                        .anyMatch((type) -> !type.equals(constructor.getOwner()) && hasOpenFields(type)))));
+    }
+
+    private static boolean hasOpenFields(JavaClass type) {
+        return type.getPackageName().startsWith(ROOT) && type.getFields()
+            .stream()
+            .anyMatch((field) -> Collections.disjoint(field.getModifiers(),
+                    Set.of(JavaModifier.PRIVATE, JavaModifier.STATIC, JavaModifier.SYNTHETIC)));
     }
 
     static ArchRule namesSayWhatAThingIs() {

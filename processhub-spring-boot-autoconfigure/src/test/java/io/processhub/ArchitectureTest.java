@@ -78,7 +78,7 @@ class ArchitectureTest {
                     Architecture.noSynchronizedBlocks(), Architecture.noClocksAndDice(),
                     Architecture.nobodyAsksForTimeOrChance(), Architecture.textOfUsersForgesNoLinesOfTheLog(),
                     Architecture.everyPackageIsNullMarked(), Architecture.namesSayWhatAThingIs(),
-                    Architecture.hazelcastIsNamedWhereItIs())
+                    Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
             .map((rule) -> Named.of(rule.getDescription(), rule));
     }
 
@@ -121,6 +121,15 @@ class ArchitectureTest {
         return Stream.of(breakers)
             .map((breaker) -> arguments(Named.of(rule.getDescription(), rule),
                     Named.of(breaker.getSimpleName(), breaker)));
+    }
+
+    @Test
+    void aConstructorThatTakesEverythingIsFound() {
+        JavaClasses classes = importing((importer) -> importer.importClasses(RuleBreakers.TakesEverything.class,
+                RuleBreakers.Everything.class));
+        assertThatExceptionOfType(AssertionError.class)
+            .isThrownBy(() -> Architecture.constructorsTakeWhatTheyNeed().check(classes))
+            .withMessageContaining("TakesEverything");
     }
 
     @Test

@@ -34,7 +34,7 @@ class ReleasedTest {
     private static final Path LISTS = Path.of("src/test/resources/released");
 
     /** Words that may come and go without harm to those who use a member. */
-    private static final String MODIFIERS = "\\b(public|protected|abstract|final|default|synchronized|native|strictfp|"
+    private static final String MODIFIERS = "\\b(abstract|final|default|synchronized|native|strictfp|"
             + "transient|volatile) ";
 
     /** Each line is a class, or one with a member. */
@@ -69,15 +69,18 @@ class ReleasedTest {
     }
 
     /**
-     * Those beside this class are for applications, and so are others that are listed.
+     * Those beside this class and the kits for tests are for applications, and so are
+     * others that are listed.
      */
     private static Set<Class<?>> publicClasses() throws IOException {
         Set<Class<?>> types = new LinkedHashSet<>();
         releasedClasses().forEach((name) -> types.add(type(name)));
-        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/processhub"))) {
-            files.map((file) -> file.getFileName().toString())
-                .filter((file) -> file.endsWith(".java") && !file.equals("package-info.java"))
-                .forEach((file) -> addPublic(type("io.processhub." + file.replace(".java", "")), types));
+        for (String name : List.of("io.processhub.", "io.processhub.test.")) {
+            try (Stream<Path> files = Files.list(Path.of("src/main/java", name.replace('.', '/')))) {
+                files.map((file) -> file.getFileName().toString())
+                    .filter((file) -> file.endsWith(".java") && !file.equals("package-info.java"))
+                    .forEach((file) -> addPublic(type(name + file.replace(".java", "")), types));
+            }
         }
         return types;
     }
@@ -111,7 +114,10 @@ class ReleasedTest {
                     .forEach((method) -> wanted.add(essence(name + " :: " + method.toGenericString())));
             }
         }
-        wanted.removeAll(releasedMembers());
+        released().stream()
+            .filter((line) -> line.contains(" abstract "))
+            .map(ReleasedTest::essence)
+            .forEach(wanted::remove);
         assertThat(wanted).isEmpty();
     }
 
@@ -145,10 +151,7 @@ class ReleasedTest {
      * A line without what makes no difference, and without the class that declares it.
      */
     private static String essence(String line) {
-        String[] parts = line.replaceAll(MODIFIERS, "")
-            .replaceAll(" throws .*|;$", "")
-            .replace(", ", ",")
-            .split(" :: ");
+        String[] parts = line.replaceAll(MODIFIERS, "").replaceAll(";$", "").replace(", ", ",").split(" :: ");
         return parts[0] + " " + parts[1].replaceFirst("[\\w.$]+\\.([\\w$]+)(\\(|$)", "$1$2");
     }
 

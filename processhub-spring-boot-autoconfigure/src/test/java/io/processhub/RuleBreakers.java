@@ -245,4 +245,13 @@ final class RuleBreakers {
 
     }
 
+    static final class Everything {
+
+        int children;
+
+    }
+
+    record TakesEverything(Everything everything) {
+    }
+
 }

@@ -10,14 +10,25 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.protocol.Effect;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Signal;
+import io.processhub.quorum.LeaseTimes;
+import io.processhub.quorum.QuorumStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Children that are about to come here from other members. */
 final class Arrivals {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final QuorumStatus quorums;
+
+    private final StrategyCalls strategies;
+
+    private final LeaseTimes times;
 
     private final Map<ChildKey, Arrival> arrivals = new HashMap<>();
 
@@ -25,8 +36,13 @@ final class Arrivals {
 
     private final Map<String, List<ChildKey>> arrived = new LinkedHashMap<>();
 
-    Arrivals(HubState state) {
-        this.state = state;
+    Arrivals(LocalMember member, LocalChildren children, QuorumStatus quorums, StrategyCalls strategies,
+            LeaseTimes times) {
+        this.member = member;
+        this.children = children;
+        this.quorums = quorums;
+        this.strategies = strategies;
+        this.times = times;
     }
 
     private static final class Arrival {
@@ -50,7 +66,7 @@ final class Arrivals {
     }
 
     void receive(Message.PrepareChildren prepare) {
-        receive(prepare, this.state.now().plus(this.state.strategies.migrationTimeout().dividedBy(2)));
+        receive(prepare, this.member.now().plus(this.strategies.migrationTimeout().dividedBy(2)));
     }
 
     /**
@@ -58,12 +74,12 @@ final class Arrivals {
      * children would come at the next attempt.
      */
     private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
-        if (this.state.quorums.isMissing() && this.state.directory().self().isUp()
-                && this.state.now().isBefore(patientUntil)) {
-            this.state.later(this.state.settings.lease().times().interval(), () -> receive(prepare, patientUntil));
+        if (this.quorums.isMissing() && this.member.directory().self().isUp()
+                && this.member.now().isBefore(patientUntil)) {
+            this.member.later(this.times.interval(), () -> receive(prepare, patientUntil));
             return;
         }
-        Instant deadline = this.state.now().plus(this.state.strategies.migrationTimeout().multipliedBy(2));
+        Instant deadline = this.member.now().plus(this.strategies.migrationTimeout().multipliedBy(2));
         for (ChildSpec spec : prepare.specs()) {
             String refusal = refusal(spec.key());
             if (refusal != null) {
@@ -73,24 +89,24 @@ final class Arrivals {
             Arrival arrival = new Arrival(prepare.replyTo(), deadline);
             Arrival known = this.arrivals.put(spec.key(), arrival);
             if (known == null) {
-                this.state.outbox().add(new Effect.PrepareChild(spec));
+                this.member.outbox().add(new Effect.PrepareChild(spec));
             }
             else if (known.built) {
                 arrival.built = true;
                 answer(prepare.replyTo()).ready().add(spec.key());
             }
         }
-        this.state.timers().at(deadline, this::expire);
+        this.member.timers().at(deadline, this::expire);
     }
 
     private @Nullable String refusal(ChildKey key) {
-        if (!this.state.directory().self().isUp()) {
+        if (!this.member.directory().self().isUp()) {
             return "it takes no children";
         }
-        if (this.state.quorums.isMissing()) {
+        if (this.quorums.isMissing()) {
             return "it has no quorum";
         }
-        return this.state.children.containsKey(key) ? "it has not ended there yet" : null;
+        return this.children.has(key) ? "it has not ended there yet" : null;
     }
 
     private Answer answer(String node) {
@@ -101,7 +117,7 @@ final class Arrivals {
         Arrival arrival = this.arrivals.get(prepared.key());
         String failure = prepared.failure();
         if (arrival == null) {
-            this.state.outbox().add(new Effect.DiscardPrepared(prepared.key()));
+            this.member.outbox().add(new Effect.DiscardPrepared(prepared.key()));
         }
         else if (failure != null) {
             this.arrivals.remove(prepared.key());
@@ -132,7 +148,7 @@ final class Arrivals {
             arrived(arrival.from, key);
         }
         else if (given) {
-            this.state.directory().others().forEach((member) -> arrived(member.node(), key));
+            this.member.directory().others().forEach((member) -> arrived(member.node(), key));
         }
     }
 
@@ -142,9 +158,9 @@ final class Arrivals {
 
     private void expire() {
         this.arrivals.entrySet().removeIf((entry) -> {
-            boolean expired = !this.state.now().isBefore(entry.getValue().deadline);
+            boolean expired = !this.member.now().isBefore(entry.getValue().deadline);
             if (expired && !entry.getValue().started) {
-                this.state.outbox().add(new Effect.DiscardPrepared(entry.getKey()));
+                this.member.outbox().add(new Effect.DiscardPrepared(entry.getKey()));
             }
             return expired;
         });
@@ -152,15 +168,11 @@ final class Arrivals {
 
     /** Sends what was answered in this round of decisions. */
     void flush() {
-        this.answers.forEach((node, answer) -> send(node,
-                new Message.ChildrenPrepared(this.state.self(), answer.ready(), answer.failures())));
-        this.arrived.forEach((node, keys) -> send(node, new Message.Arrived(this.state.self(), keys)));
+        this.answers.forEach((node, answer) -> this.member.send(node,
+                new Message.ChildrenPrepared(this.member.self(), answer.ready(), answer.failures())));
+        this.arrived.forEach((node, keys) -> this.member.send(node, new Message.Arrived(this.member.self(), keys)));
         this.answers.clear();
         this.arrived.clear();
-    }
-
-    private void send(String node, Message message) {
-        this.state.send(node, message);
     }
 
 }

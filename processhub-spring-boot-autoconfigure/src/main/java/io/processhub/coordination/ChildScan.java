@@ -7,6 +7,8 @@ import java.util.function.BooleanSupplier;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.protocol.LocalMember;
+import io.processhub.registry.RegistryView;
 
 /**
  * Finds children to look at again when members have come or gone, or when news may have
@@ -14,7 +16,13 @@ import io.processhub.Claim;
  */
 final class ChildScan {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final RegistryView view;
+
+    private final StrategyCalls strategies;
 
     private final BooleanSupplier moving;
 
@@ -22,19 +30,18 @@ final class ChildScan {
      * Scan of the children that a member knows.
      * @param moving whether some are on their way from here
      */
-    ChildScan(HubState state, BooleanSupplier moving) {
-        this.state = state;
+    ChildScan(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies,
+            BooleanSupplier moving) {
+        this.member = member;
+        this.children = children;
+        this.view = view;
+        this.strategies = strategies;
         this.moving = moving;
-    }
-
-    /** Asks for the owners of every child here at the next look. */
-    private void reconsiderMoves() {
-        this.state.mayMove.addAll(this.state.children.keySet());
     }
 
     /** Looks at all children again, since members have come or gone. */
     void lookAtAll() {
-        reconsiderMoves();
+        this.children.doubtAllPlaces();
         lookForMissed();
     }
 
@@ -43,8 +50,8 @@ final class ChildScan {
      * changes all the time, and moves nothing by itself.
      */
     void lookNowAndThen() {
-        if (!this.state.strategies.heedsLoad()) {
-            reconsiderMoves();
+        if (!this.strategies.heedsLoad()) {
+            this.children.doubtAllPlaces();
         }
         lookForMissed();
     }
@@ -56,29 +63,29 @@ final class ChildScan {
     private void lookForMissed() {
         List<ChildKey> orphaned = new ArrayList<>();
         List<ChildKey> foreign = new ArrayList<>();
-        this.state.view.forEach((row) -> {
+        this.view.forEach((row) -> {
             if (isOrphaned(row)) {
                 orphaned.add(row.key());
             }
-            else if (!this.state.children.containsKey(row.key()) && needsLook(row)) {
+            else if (!this.children.has(row.key()) && needsLook(row)) {
                 foreign.add(row.key());
             }
         });
         // in a stable order
         foreign.sort(null);
         orphaned.sort(null);
-        this.state.work().soon(this.state.children.keySet());
-        this.state.work().soon(foreign);
-        this.state.work().first(orphaned);
+        this.children.lookAtAll();
+        this.member.work().soon(foreign);
+        this.member.work().first(orphaned);
     }
 
     /** Whether no child is to be moved from here, and none has lost its member. */
     boolean isSettled() {
-        if (!this.state.mayMove.isEmpty() || this.moving.getAsBoolean()) {
+        if (this.children.mayAnyMove() || this.moving.getAsBoolean()) {
             return false;
         }
         boolean[] orphaned = new boolean[1];
-        this.state.view.forEach((row) -> orphaned[0] |= isOrphaned(row));
+        this.view.forEach((row) -> orphaned[0] |= isOrphaned(row));
         return !orphaned[0];
     }
 
@@ -86,7 +93,7 @@ final class ChildScan {
     private boolean isOrphaned(ChildRecord row) {
         if (!row.isRemoved()) {
             for (Claim claim : row.claims()) {
-                if (!this.state.directory().isHere(claim.member())) {
+                if (!this.member.directory().isHere(claim.member())) {
                     return true;
                 }
             }
@@ -98,7 +105,7 @@ final class ChildScan {
         if (row.isRemoved()) {
             return !row.claims().isEmpty();
         }
-        return row.claims().size() < this.state.copies() || row.claimOf(this.state.self()) != null;
+        return row.claims().size() < this.strategies.copies() || row.claimOf(this.member.self()) != null;
     }
 
 }

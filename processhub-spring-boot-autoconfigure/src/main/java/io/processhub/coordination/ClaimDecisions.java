@@ -1,5 +1,6 @@
 package io.processhub.coordination;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,6 +16,8 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.protocol.LocalMember;
+import io.processhub.registry.MapCalls;
 
 /**
  * Who is to have a child, where that depends on who owns it now: claims are taken, given
@@ -22,7 +25,22 @@ import io.processhub.Role;
  */
 final class ClaimDecisions {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Duration retryDelay;
+
+    /**
+     * How long owners have to take what a member held that is gone, before it is freed.
+     */
+    private final Duration patience;
 
     private final Claims claims;
 
@@ -40,19 +58,39 @@ final class ClaimDecisions {
     /** Children that are looked at again in a moment. */
     private final Set<ChildKey> wanting = new HashSet<>();
 
-    ClaimDecisions(HubState state, Claims claims, Promotions promotions, Migration migration,
-            MoveRequests moveRequests) {
-        this.state = state;
+    ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+            Claims claims, Promotions promotions, Migration migration, MoveRequests moveRequests,
+            RestoredChildren restored, Duration retryDelay, Duration patience) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
         this.claims = claims;
         this.promotions = promotions;
         this.migration = migration;
         this.moveRequests = moveRequests;
-        this.restored = new RestoredChildren(state);
+        this.restored = restored;
+        this.retryDelay = retryDelay;
+        this.patience = patience;
     }
 
     /** Decides on a row at the end of this round. */
     void add(ChildRecord row) {
         this.undecided.put(row.key(), row);
+    }
+
+    /** The same for a child that this member does not have, if a claim is to be had. */
+    void addForeign(ChildRecord row) {
+        this.calls.forgetTaken(row.key());
+        List<Claim> gone = this.claims.gone(row);
+        if (row.isRemoved() && !gone.isEmpty() && this.member.isEldest()) {
+            this.claims.release(row, gone.getFirst());
+        }
+        else if (!row.isRemoved() && !this.member.isDraining()
+                && (!gone.isEmpty() || row.claims().size() - gone.size() < this.strategies.copies())) {
+            add(row);
+        }
     }
 
     /**
@@ -66,9 +104,9 @@ final class ClaimDecisions {
         Map<ChildKey, ChildRecord> rows = new LinkedHashMap<>(this.undecided);
         this.undecided.clear();
         List<ChildSpec> specs = rows.values().stream().map(ChildRecord::spec).toList();
-        Map<ChildKey, List<Member>> owners = this.state.owners(specs);
+        Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
         if (owners == null) {
-            this.state.later(this.state.settings.retryDelay(), () -> this.state.work().soon(rows.keySet()));
+            this.member.later(this.retryDelay, () -> this.member.work().soon(rows.keySet()));
             return;
         }
         rows.forEach((key, row) -> decide(row, this.moveRequests.redirected(row, owners.getOrDefault(key, List.of()))));
@@ -76,18 +114,18 @@ final class ClaimDecisions {
     }
 
     private void decide(ChildRecord row, List<Member> owners) {
-        Claim claim = row.claimOf(this.state.self());
-        int place = placeIn(owners, this.state.self());
+        Claim claim = row.claimOf(this.member.self());
+        int place = placeIn(owners, this.member.self());
         if (claim != null) {
             decideHeld(row, claim, owners, place);
         }
-        else if (!this.state.children.containsKey(row.key())) {
+        else if (!this.children.has(row.key())) {
             takeOrFree(row, owners, place);
         }
     }
 
     private void decideHeld(ChildRecord row, Claim claim, List<Member> owners, int place) {
-        LocalChild child = this.state.children.get(row.key());
+        LocalChild child = this.children.get(row.key());
         if (this.promotions.promote(row, claim, owners, child)) {
             return;
         }
@@ -120,8 +158,8 @@ final class ClaimDecisions {
      * gone cannot know that; the eldest member frees such claims a little later.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
-        boolean room = row.claims().size() - this.claims.gone(row).size() < this.state.copies();
-        Role role = (place >= 0 && room) ? this.state.roles.toTake(row, owners, place) : null;
+        boolean room = row.claims().size() - this.claims.gone(row).size() < this.strategies.copies();
+        Role role = (place >= 0 && room) ? this.roles.toTake(row, owners, place) : null;
         if (role != null) {
             if (this.restored.admits(row)) {
                 this.claims.take(row, role);
@@ -133,28 +171,28 @@ final class ClaimDecisions {
     }
 
     private void free(ChildRecord row) {
-        if (this.state.roles.hasGone(row) && this.state.isEldest() && !this.state.calls.isBusy(row.key())) {
-            Instant due = this.state.now().minus(this.state.patience());
+        if (this.roles.hasGone(row) && this.member.isEldest() && !this.calls.isBusy(row.key())) {
+            Instant due = this.member.now().minus(this.patience);
             this.claims.gone(row)
                 .stream()
-                .filter((claim) -> !this.state.directory().departure(claim.member()).isAfter(due))
+                .filter((claim) -> !this.member.directory().departure(claim.member()).isAfter(due))
                 .findFirst()
                 .ifPresent((claim) -> this.claims.release(row, claim));
         }
     }
 
     private void stay(ChildRecord row, Claim claim, LocalChild child) {
-        this.state.mayMove.remove(child.key());
+        this.children.confirmPlace(child.key());
         this.migration.end(child.key());
         boolean isDoubtful = child.isOffered() && child.phase() == ChildPhase.RUNNING;
         if (isDoubtful || child.phase() == ChildPhase.STOPPED
-                && (child.isOffered() || this.state.roles.isAhead(child.key(), claim))) {
+                && (child.isOffered() || this.roles.isAhead(child.key(), claim))) {
             this.claims.renew(row, claim, child.supersededBy());
         }
-        else if (child.phase() == ChildPhase.STOPPED && this.state.roles.permit(child.key(), claim)) {
-            child.again(this.state.now());
-            this.state.work().soon(child.key());
-            this.state.start(child);
+        else if (child.phase() == ChildPhase.STOPPED && this.roles.permit(child.key(), claim)) {
+            child.again(this.member.now());
+            this.member.work().soon(child.key());
+            this.children.start(child);
         }
     }
 
@@ -164,15 +202,15 @@ final class ClaimDecisions {
      */
     private void lookAgainAtWanting(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
         List<ChildKey> found = rows.stream()
-            .filter((row) -> row.claimOf(this.state.self()) == null)
-            .filter((row) -> this.state.roles.live(row).size() < owners.getOrDefault(row.key(), List.of()).size())
+            .filter((row) -> row.claimOf(this.member.self()) == null)
+            .filter((row) -> this.roles.live(row).size() < owners.getOrDefault(row.key(), List.of()).size())
             .map(ChildRecord::key)
             .filter((key) -> !this.restored.isWaiting(key) && this.wanting.add(key))
             .toList();
         if (!found.isEmpty()) {
-            this.state.later(this.state.settings.retryDelay(), () -> {
+            this.member.later(this.retryDelay, () -> {
                 found.forEach(this.wanting::remove);
-                this.state.work().soon(found);
+                this.member.work().soon(found);
             });
         }
     }

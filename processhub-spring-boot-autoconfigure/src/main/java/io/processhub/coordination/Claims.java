@@ -9,39 +9,54 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.StoredRow;
+import io.processhub.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the registry map for claims, and gives them away. */
 final class Claims {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
 
     private final Promotions promotions;
 
-    Claims(HubState state, Promotions promotions) {
-        this.state = state;
+    Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+            Promotions promotions) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
         this.promotions = promotions;
     }
 
     /** Claims whose holders are gone. */
     List<Claim> gone(ChildRecord row) {
-        return this.state.roles.hasGone(row)
-                ? row.claims().stream().filter((claim) -> this.state.isGone(claim.member())).toList() : List.of();
+        return this.roles.hasGone(row)
+                ? row.claims().stream().filter((claim) -> this.member.isGone(claim.member())).toList() : List.of();
     }
 
     /** Asks for a claim; those whose holders are gone are void. */
     void take(ChildRecord row, Role role) {
-        long next = StoredRow.nextEpoch(row, this.state.freshEpoch());
-        long epoch = this.state.roles.epochFor(row.key(), role, row.epoch(), next);
+        long next = StoredRow.nextEpoch(row, this.member.freshEpoch());
+        long epoch = this.roles.epochFor(row.key(), role, row.epoch(), next);
         if (epoch == 0) {
             return;
         }
         Set<MemberId> gone = new HashSet<>();
         gone(row).forEach((claim) -> gone.add(claim.member()));
-        this.state.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.state.self(), role,
-                this.state.copies(), epoch));
+        this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.member.self(), role,
+                this.strategies.copies(), epoch));
     }
 
     /**
@@ -53,7 +68,7 @@ final class Claims {
             return;
         }
         MemberId target = Roles.ownerWithoutClaim(row, owners);
-        long epoch = (target == null) ? 0 : this.state.roles.epochToHand(row, claim.role(), target);
+        long epoch = (target == null) ? 0 : this.roles.epochToHand(row, claim.role(), target);
         if (target == null || epoch > 0) {
             transfer(row, claim, target, epoch);
         }
@@ -64,11 +79,11 @@ final class Claims {
      * the call is under way; it still runs only in a hot move without handover.
      */
     private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
-        LocalChild child = this.state.children.get(row.key());
-        if (child != null && claim.member().equals(this.state.self())) {
+        LocalChild child = this.children.get(row.key());
+        if (child != null && claim.member().equals(this.member.self())) {
             child.offer();
         }
-        this.state.calls.add(new RegistryCommand.Transfer(row.key(), claim.member(), claim.epoch(), target, epoch));
+        this.calls.add(new RegistryCommand.Transfer(row.key(), claim.member(), claim.epoch(), target, epoch));
     }
 
     /** Gives up a claim; nobody gets it. */
@@ -83,10 +98,10 @@ final class Claims {
      */
     void renew(ChildRecord row, Claim claim, long above) {
         long last = Math.max(row.epoch(), above);
-        long epoch = this.state.roles.epochFor(row.key(), claim.role(), last, last + 1);
+        long epoch = this.roles.epochFor(row.key(), claim.role(), last, last + 1);
         if (epoch > 0) {
-            this.state.calls.add(new RegistryCommand.Transfer(row.key(), this.state.self(), claim.epoch(),
-                    this.state.self(), epoch));
+            this.calls.add(new RegistryCommand.Transfer(row.key(), this.member.self(), claim.epoch(),
+                    this.member.self(), epoch));
         }
     }
 

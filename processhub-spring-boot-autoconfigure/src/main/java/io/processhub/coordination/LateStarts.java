@@ -10,8 +10,11 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.registry.MapCalls;
+import io.processhub.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,37 +29,46 @@ final class LateStarts {
     /** How long after its answer a start may still happen. */
     static final Duration OPEN = Duration.ofSeconds(10);
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    private final MapCalls calls;
+
+    private final Duration retention;
 
     /** From when on they must not happen any more, by the numbers of their calls. */
-    private final Map<ChildKey, Map<Long, Instant>> calls = new HashMap<>();
+    private final Map<ChildKey, Map<Long, Instant>> open = new HashMap<>();
 
-    LateStarts(HubState state) {
-        this.state = state;
+    LateStarts(LocalMember member, RegistryView view, MapCalls calls, Duration retention) {
+        this.member = member;
+        this.view = view;
+        this.calls = calls;
+        this.retention = retention;
     }
 
     /** Children that may come late. */
     Set<ChildKey> keys() {
-        return this.calls.keySet();
+        return this.open.keySet();
     }
 
     /** These were answered as failed, though they may have begun. */
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
-            closeAt(this.state.now().plus(OPEN), call, List.copyOf(keys));
+            closeAt(this.member.now().plus(OPEN), call, List.copyOf(keys));
             // as long as the registry remembers children that were stopped
-            this.state.later(this.state.settings.tombstoneRetention(), () -> forget(call, keys));
+            this.member.later(this.retention, () -> forget(call, keys));
         }
     }
 
     private void closeAt(Instant due, long call, List<ChildKey> keys) {
-        keys.forEach((key) -> this.calls.computeIfAbsent(key, (k) -> new HashMap<>(1)).put(call, due));
-        this.state.timers().at(due, () -> keys.forEach((key) -> close(key, call, due)));
+        keys.forEach((key) -> this.open.computeIfAbsent(key, (k) -> new HashMap<>(1)).put(call, due));
+        this.member.timers().at(due, () -> keys.forEach((key) -> close(key, call, due)));
     }
 
     /** Whoever has come by now stays. */
     private void close(ChildKey key, long call, Instant due) {
-        ChildRecord row = this.state.view.row(key);
+        ChildRecord row = this.view.row(key);
         if (row != null && isOf(row, call) && due.equals(dueOf(key, call))) {
             forget(call, List.of(key));
         }
@@ -67,11 +79,11 @@ final class LateStarts {
     }
 
     private @Nullable Instant dueOf(ChildKey key, long call) {
-        return this.calls.getOrDefault(key, Map.of()).get(call);
+        return this.open.getOrDefault(key, Map.of()).get(call);
     }
 
     private void forget(long call, Collection<ChildKey> keys) {
-        keys.forEach((key) -> this.calls.computeIfPresent(key, (k, byCall) -> {
+        keys.forEach((key) -> this.open.computeIfPresent(key, (k, byCall) -> {
             byCall.remove(call);
             return byCall.isEmpty() ? null : byCall;
         }));
@@ -79,21 +91,21 @@ final class LateStarts {
 
     /** None of this call may happen any more, nor stay if it has. */
     void giveUp(Signal.GiveUp wish) {
-        this.calls.forEach((key, byCall) -> {
+        this.open.forEach((key, byCall) -> {
             if (byCall.replace(wish.request(), Instant.MIN) != null) {
-                this.state.work().soon(key);
+                this.member.work().soon(key);
             }
         });
     }
 
     /** Children that are started once more: whichever of their starts happens will do. */
     void wanted(Signal.Start start) {
-        if (this.calls.isEmpty()) {
+        if (this.open.isEmpty()) {
             return;
         }
-        Instant due = this.state.now().plus(start.timeout()).plus(OPEN);
+        Instant due = this.member.now().plus(start.timeout()).plus(OPEN);
         start.specs().forEach((spec) -> {
-            for (long call : List.copyOf(this.calls.getOrDefault(spec.key(), Map.of()).keySet())) {
+            for (long call : List.copyOf(this.open.getOrDefault(spec.key(), Map.of()).keySet())) {
                 closeAt(due, call, List.of(spec.key()));
             }
         });
@@ -102,11 +114,10 @@ final class LateStarts {
     /** Stops a child that came too late; answers whether a call to the map was begun. */
     boolean settle(ChildKey key, @Nullable ChildRecord row) {
         Instant due = (row == null || row.isRemoved()) ? null : dueOf(key, row.startId());
-        if (row == null || due == null || this.state.now().isBefore(due)) {
+        if (row == null || due == null || this.member.now().isBefore(due)) {
             return false;
         }
-        this.state.calls
-            .add(new RegistryCommand.Withdraw(key, row.startId(), Math.max(1, this.state.now().toEpochMilli())));
+        this.calls.add(new RegistryCommand.Withdraw(key, row.startId(), this.member.nowAsRemoval()));
         return true;
     }
 

@@ -1,5 +1,6 @@
 package io.processhub.coordination;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,27 +10,40 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.registry.MapCalls;
+import io.processhub.registry.UpdateRequests;
 import org.jspecify.annotations.Nullable;
 
 /** Takes in what the registry map has answered, and tells those who wait for it. */
 final class MapAnswers {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final MapCalls calls;
+
+    private final UpdateRequests updates;
+
+    private final Duration retryDelay;
 
     private final StartOrders orders;
 
     private final StopRequests stops;
 
-    MapAnswers(HubState state, StartOrders orders, StopRequests stops) {
-        this.state = state;
+    MapAnswers(LocalMember member, MapCalls calls, UpdateRequests updates, StartOrders orders, StopRequests stops,
+            Duration retryDelay) {
+        this.member = member;
+        this.calls = calls;
+        this.updates = updates;
         this.orders = orders;
         this.stops = stops;
+        this.retryDelay = retryDelay;
     }
 
     void answered(Signal.MapAnswered answer) {
-        carriedOut(this.state.calls.ended(answer.call()), answer.rows());
+        carriedOut(this.calls.ended(answer.call()), answer.rows());
     }
 
     private void carriedOut(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
@@ -37,9 +51,9 @@ final class MapAnswers {
         for (int i = 0; i < commands.size(); i++) {
             RegistryCommand command = commands.get(i);
             ChildRecord row = rows.get(i);
-            this.state.calls.learn(command, row);
+            this.calls.learn(command, row);
             this.stops.answered(command, row);
-            this.state.registry.updateRequests().answered(command, row);
+            this.updates.answered(command, row);
         }
     }
 
@@ -48,11 +62,11 @@ final class MapAnswers {
         for (int i = 0; i < commands.size(); i++) {
             ChildRecord row = rows.get(i);
             MemberId target = target(commands.get(i));
-            if (target != null && row != null && !target.equals(this.state.self()) && row.claimOf(target) != null) {
+            if (target != null && row != null && !target.equals(this.member.self()) && row.claimOf(target) != null) {
                 moved.computeIfAbsent(target, (to) -> new ArrayList<>()).add(row.key());
             }
         }
-        moved.forEach((to, keys) -> this.state.tell(new ProcessHubEvent.ChildrenMigrated(to, keys)));
+        moved.forEach((to, keys) -> this.member.tell(new ProcessHubEvent.ChildrenMigrated(to, keys)));
     }
 
     /** To whom a command gives what this member had, null if to nobody. */
@@ -68,7 +82,7 @@ final class MapAnswers {
      * children stay as they are.
      */
     void failed(Signal.MapFailed failed) {
-        List<RegistryCommand> commands = this.state.calls.ended(failed.call());
+        List<RegistryCommand> commands = this.calls.ended(failed.call());
         List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
         keys.forEach(this.orders::mapFailed);
         commands.forEach(this.stops::unanswered);
@@ -82,7 +96,7 @@ final class MapAnswers {
     void refused(Signal.MapRefused refused) {
         List<RegistryCommand> done = new ArrayList<>();
         List<@Nullable ChildRecord> rows = new ArrayList<>();
-        List<RegistryCommand> commands = this.state.calls.ended(refused.call());
+        List<RegistryCommand> commands = this.calls.ended(refused.call());
         for (int i = 0; i < commands.size(); i++) {
             if (!refused.reasons().containsKey(commands.get(i).key())) {
                 done.add(commands.get(i));
@@ -92,13 +106,13 @@ final class MapAnswers {
         carriedOut(done, rows);
         refused.reasons().forEach(this.orders::refused);
         refused.reasons().forEach(this.stops::refused);
-        refused.reasons().forEach(this.state.registry.updateRequests()::refused);
+        refused.reasons().forEach(this.updates::refused);
         lookLater(refused.reasons().keySet().stream().sorted().toList());
     }
 
     private void lookLater(List<ChildKey> keys) {
-        this.state.work().forget(keys);
-        this.state.later(this.state.settings.retryDelay(), () -> this.state.work().soon(keys));
+        this.member.work().forget(keys);
+        this.member.later(this.retryDelay, () -> this.member.work().soon(keys));
     }
 
 }

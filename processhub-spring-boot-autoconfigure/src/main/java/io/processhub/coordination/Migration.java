@@ -15,10 +15,12 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
-import io.processhub.protocol.Effect;
+import io.processhub.migration.MoveQueue;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Outbox;
 import io.processhub.protocol.Signal;
+import io.processhub.registry.RegistryView;
 
 /**
  * Moves children of this member to others, a few at a time, as the migration strategy
@@ -38,12 +40,17 @@ final class Migration {
      */
     private static final Duration ENDING_TIME = Duration.ofMillis(500);
 
-    /** Longest time that children wait for parts of the maps, which move first. */
-    private static final Duration REPARTITIONING_TIME = Duration.ofSeconds(5);
+    private final LocalMember member;
 
-    private final HubState state;
+    private final LocalChildren children;
 
-    private final MoveQueue moves = new MoveQueue();
+    private final RegistryView view;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
     /** Children whose beans are to be prepared, by node, until the end of the round. */
     private final Map<String, List<ChildSpec>> toPrepare = new LinkedHashMap<>();
@@ -51,11 +58,12 @@ final class Migration {
     /** When another round is due although nothing has happened. */
     private Instant nextRound = Instant.MIN;
 
-    /** When no part of the maps is on its way any more. */
-    private Instant calmAt = Instant.MIN;
-
-    Migration(HubState state) {
-        this.state = state;
+    Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles) {
+        this.member = member;
+        this.children = children;
+        this.view = view;
+        this.strategies = strategies;
+        this.roles = roles;
     }
 
     /**
@@ -63,12 +71,11 @@ final class Migration {
      * was to have it does not take it any more, it begins anew.
      */
     void want(ChildRecord row, Claim held, List<Member> owners) {
-        MemberId target = (this.state.roles.heir(row, held, owners) == null) ? Roles.ownerWithoutClaim(row, owners)
-                : null;
+        MemberId target = (this.roles.heir(row, held, owners) == null) ? Roles.ownerWithoutClaim(row, owners) : null;
         if (isRetiring(row)) {
             this.moves.cancel(row.key());
         }
-        this.moves.want(row.key(), target, this.state.isDraining() ? Instant.MAX : this.state.now());
+        this.moves.want(row.key(), target, this.member.isDraining() ? Instant.MAX : this.member.now());
     }
 
     /**
@@ -87,10 +94,10 @@ final class Migration {
     void gone(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
         MemberId target = (move != null && move.step() == MoveQueue.Step.LEAVING) ? move.target() : null;
-        ChildRecord row = this.state.view.row(key);
-        boolean inVain = target != null && this.state.isDraining() && this.moves.isSilent(target);
+        ChildRecord row = this.view.row(key);
+        boolean inVain = target != null && this.member.isDraining() && this.moves.isSilent(target);
         if (target != null && !inVain && row != null && row.claimOf(target) != null) {
-            this.moves.gone(key, target, this.state.now().plus(ARRIVAL_TIME));
+            this.moves.gone(key, target, this.member.now().plus(ARRIVAL_TIME));
         }
         else if (target != null) {
             // or a replica that stood by has its place: there is nobody to wait for
@@ -106,7 +113,7 @@ final class Migration {
 
     /** Whether a child is on its way, or waits for that. */
     boolean isMoving() {
-        return this.moves.waiting() > 0 || this.moves.moving().stream().anyMatch((key) -> !this.state.isStuck(key));
+        return this.moves.waiting() > 0 || this.moves.moving().stream().anyMatch((key) -> !this.children.isStuck(key));
     }
 
     /**
@@ -114,7 +121,7 @@ final class Migration {
      */
     boolean isRetiring(ChildRecord row) {
         MoveQueue.Move move = this.moves.find(row.key());
-        return move != null && move.isRetiring(row, this.state.self());
+        return move != null && move.isRetiring(row, this.member.self());
     }
 
     /**
@@ -122,58 +129,58 @@ final class Migration {
      * way would wait for them: it goes on where it is, and moves later.
      */
     void repartitioning(boolean on) {
-        this.calmAt = on ? this.state.now().plus(REPARTITIONING_TIME) : this.state.now();
+        this.moves.repartitioning(on, this.member.now());
         if (on) {
-            this.state.wakeAfter(REPARTITIONING_TIME);
+            this.member.wakeAfter(MoveQueue.REPARTITIONING_TIME);
         }
     }
 
     /** Begins as many moves as the strategy admits and their targets can take. */
     void round() {
-        if (!this.state.isDraining() && this.state.now().isBefore(this.calmAt)) {
+        if (!this.member.isDraining() && this.moves.waitsForPartitions(this.member.now())) {
             return;
         }
-        int away = this.moves.away(this.state.now());
-        if (away > 0 && this.moves.waiting() > 0 && !this.state.now().isBefore(this.nextRound)) {
-            this.nextRound = this.state.now().plus(ARRIVAL_TIME);
-            this.state.later(ARRIVAL_TIME, () -> this.nextRound = Instant.MIN);
+        int away = this.moves.away(this.member.now());
+        if (away > 0 && this.moves.waiting() > 0 && !this.member.now().isBefore(this.nextRound)) {
+            this.nextRound = this.member.now().plus(ARRIVAL_TIME);
+            this.member.later(ARRIVAL_TIME, () -> this.nextRound = Instant.MIN);
         }
         Set<ChildKey> slow = slow();
         int moving = this.moves.moving().size() - slow.size() + away;
-        int admitted = this.state.strategies.admit(moving, this.moves.waiting(), this.state.isDraining());
-        (this.state.isDraining() ? this.moves.begin(admitted) : this.moves.beginSlowly(admitted, slow))
+        int admitted = this.strategies.admit(moving, this.moves.waiting(), this.member.isDraining());
+        (this.member.isDraining() ? this.moves.begin(admitted) : this.moves.beginSlowly(admitted, slow))
             .forEach(this::begin);
         this.toPrepare.forEach((node, specs) -> Outbox.chunks(specs)
-            .forEach((chunk) -> this.state.send(node,
-                    new Message.PrepareChildren(this.state.directory().self().node(), chunk))));
+            .forEach((chunk) -> this.member.send(node,
+                    new Message.PrepareChildren(this.member.directory().self().node(), chunk))));
         this.toPrepare.clear();
     }
 
     /** Children that take long to end, or do not, and keep no others from moving. */
     private Set<ChildKey> slow() {
-        Instant before = this.state.now().minus(ENDING_TIME);
+        Instant before = this.member.now().minus(ENDING_TIME);
         return this.moves.moving((key, move) -> {
-            LocalChild child = this.state.children.get(key);
+            LocalChild child = this.children.get(key);
             return child != null
                     && (child.isStuck() || child.phase() == ChildPhase.STOPPING && move.isLeavingSince(before));
         });
     }
 
     private void begin(ChildKey key) {
-        LocalChild child = this.state.children.get(key);
+        LocalChild child = this.children.get(key);
         MoveQueue.Move move = this.moves.find(key);
         if (child == null || move == null || child.phase() != ChildPhase.RUNNING) {
             if (child == null || !child.phase().hasThread()) {
                 this.moves.end(key);
-                this.state.work().soon(key);
+                this.member.work().soon(key);
             }
             return;
         }
         MemberId target = move.target();
-        Member member = (target == null || this.state.isDraining() && this.moves.isSilent(target)) ? null
-                : this.state.directory().findUp(target);
-        boolean hands = this.state.roles.handsOver(child.role());
-        if (!this.state.roles.movesHot(child.role()) || member == null && !hands) {
+        Member member = (target == null || this.member.isDraining() && this.moves.isSilent(target)) ? null
+                : this.member.directory().findUp(target);
+        boolean hands = this.roles.handsOver(child.role());
+        if (!this.roles.movesHot(child.role()) || member == null && !hands) {
             leave(child, move);
         }
         else if (member == null) {
@@ -182,21 +189,20 @@ final class Migration {
         }
         else {
             this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
-            this.state.later(this.state.strategies.migrationTimeout(), () -> giveUp(key, move));
+            this.member.later(this.strategies.migrationTimeout(), () -> giveUp(key, move));
         }
     }
 
     /** First step of a cold move; the rest follows when the child has ended. */
     private void leave(LocalChild child, MoveQueue.Move move) {
         leaves(move);
-        child.stopping();
-        this.state.outbox().add(child.stop());
+        this.children.stopToMove(child);
     }
 
     private void leaves(MoveQueue.Move move) {
-        move.leave(this.state.now());
+        move.leave(this.member.now());
         if (this.moves.waiting() > 0) {
-            this.state.wakeAfter(ENDING_TIME);
+            this.member.wakeAfter(ENDING_TIME);
         }
     }
 
@@ -220,50 +226,47 @@ final class Migration {
 
     private void proceed(ChildKey key, MemberId member) {
         MoveQueue.Move move = this.moves.find(key);
-        LocalChild child = this.state.children.get(key);
+        LocalChild child = this.children.get(key);
         if (move == null || child == null || !this.moves.isPreparing(key, member)) {
             return;
         }
-        if (child.phase() == ChildPhase.RUNNING && this.state.roles.handsOver(child.role())) {
+        if (child.phase() == ChildPhase.RUNNING && this.roles.handsOver(child.role())) {
             // the rest follows when it has ended
             freeze(child, move);
             return;
         }
         if (child.phase() == ChildPhase.RUNNING) {
             move.retire();
-            this.state.later(this.state.strategies.retention(), () -> retireAnyway(key, move));
+            this.member.later(this.strategies.retention(), () -> retireAnyway(key, move));
         }
         else {
             this.moves.cancel(key);
         }
-        this.state.work().soon(key);
+        this.member.work().soon(key);
     }
 
     private void freeze(LocalChild child, MoveQueue.Move move) {
         leaves(move);
-        child.freezing();
-        boolean patient = this.moves.mayAskForTime(child.key(), this.state.now(), this.state.strategies.maxDeferTime());
+        boolean patient = this.moves.mayAskForTime(child.key(), this.member.now(), this.strategies.maxDeferTime());
         if (!patient) {
-            this.state.warn("child " + child.key() + " has asked for time for " + this.state.strategies.maxDeferTime()
+            this.member.warn("child " + child.key() + " has asked for time for " + this.strategies.maxDeferTime()
                     + " (max-defer-time): it moves all the same");
         }
-        this.state.outbox()
-            .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), true,
-                    this.state.isDraining() || !patient));
+        this.children.freeze(child, this.member.isDraining() || !patient);
     }
 
     /** The child asked for time, or its state cannot be handed over: it goes on here. */
     void refused(Signal.MoveRefused refused) {
-        LocalChild child = this.state.children.get(refused.key());
+        LocalChild child = this.children.get(refused.key());
         if (child == null || !child.is(refused.epoch(), refused.incarnation()) || !child.goOn()) {
             return;
         }
-        this.state.work().soon(refused.key());
+        this.member.work().soon(refused.key());
         if (child.isBehind()) {
-            this.state.outbox().add(child.changeClaim());
+            this.member.outbox().add(child.changeClaim());
         }
         if (refused.deferred()) {
-            this.moves.defer(refused.key(), this.state.now());
+            this.moves.defer(refused.key(), this.member.now());
         }
         stay(refused.key(), refused.reason(), refused.deferred());
     }
@@ -274,29 +277,29 @@ final class Migration {
      * @param exportable whether its state may yet be handed over
      */
     private void stay(ChildKey key, String reason, boolean exportable) {
-        LocalChild child = this.state.children.get(key);
+        LocalChild child = this.children.get(key);
         MoveQueue.Move move = this.moves.find(key);
-        if (this.state.isDraining() && child != null && move != null && child.phase() == ChildPhase.RUNNING) {
+        if (this.member.isDraining() && child != null && move != null && child.phase() == ChildPhase.RUNNING) {
             leaveAnyway(child, move, reason, exportable);
             return;
         }
         // nobody waits for it: the others must not go one by one because of it
         this.moves.arrived(key);
-        Duration pause = this.state.strategies.moveRetryInterval();
-        this.moves.retryAt(key, this.state.now().plus(pause));
-        this.state.tell(new ProcessHubEvent.MigrationDeferred(key, reason));
-        this.state.later(pause, () -> this.state.reconsider(key));
+        Duration pause = this.strategies.moveRetryInterval();
+        this.moves.retryAt(key, this.member.now().plus(pause));
+        this.member.tell(new ProcessHubEvent.MigrationDeferred(key, reason));
+        this.member.later(pause, () -> this.children.reconsider(key));
     }
 
     private void leaveAnyway(LocalChild child, MoveQueue.Move move, String reason, boolean exportable) {
-        if (exportable && this.state.roles.handsOver(child.role())) {
+        if (exportable && this.roles.handsOver(child.role())) {
             freeze(child, move);
             return;
         }
-        if (this.state.roles.handsOver(child.role())) {
-            this.state.warn("child " + child.key()
+        if (this.roles.handsOver(child.role())) {
+            this.member.warn("child " + child.key()
                     + " goes on elsewhere from its last checkpoint, or anew, since this member leaves: " + reason);
-            this.state.tell(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
+            this.member.tell(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
                     ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, reason));
         }
         leave(child, move);
@@ -329,18 +332,17 @@ final class Migration {
      * and may be tried again.
      */
     private void retired(ChildKey key, MoveQueue.Move move) {
-        LocalChild child = this.state.children.get(key);
+        LocalChild child = this.children.get(key);
         if (this.moves.find(key) != move || child == null) {
             return;
         }
         this.moves.cancel(key);
-        ChildRecord row = this.state.view.row(key);
-        Claim claim = (row == null) ? null : row.claimOf(this.state.self());
+        ChildRecord row = this.view.row(key);
+        Claim claim = (row == null) ? null : row.claimOf(this.member.self());
         if (child.phase() == ChildPhase.RUNNING && (claim == null || claim.epoch() != child.epoch())) {
-            child.stopping();
-            this.state.outbox().add(child.stop());
+            this.children.stopToMove(child);
         }
-        this.state.reconsider(key);
+        this.children.reconsider(key);
     }
 
 }

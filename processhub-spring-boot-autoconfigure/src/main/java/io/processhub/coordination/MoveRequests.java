@@ -18,9 +18,12 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.protocol.Agreement;
 import io.processhub.protocol.Effect;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Signal;
+import io.processhub.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,15 @@ final class MoveRequests {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final RegistryView view;
+
+    private final StrategyCalls strategies;
+
+    private final Agreement agreement;
 
     /** Calls without an answer, by child and request. */
     private final Map<ChildKey, Map<Long, Signal.Move>> pending = new HashMap<>();
@@ -44,8 +55,13 @@ final class MoveRequests {
 
     private List<MemberId> members = List.of();
 
-    MoveRequests(HubState state) {
-        this.state = state;
+    MoveRequests(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies,
+            Agreement agreement) {
+        this.member = member;
+        this.children = children;
+        this.view = view;
+        this.strategies = strategies;
+        this.agreement = agreement;
     }
 
     /** Where a child is to go, and who wanted it last. */
@@ -53,7 +69,7 @@ final class MoveRequests {
     }
 
     void begin(Signal.Move call) {
-        ChildRecord row = this.state.view.row(call.key());
+        ChildRecord row = this.view.row(call.key());
         Claim claim = (row == null) ? null : row.active().orElse(null);
         String refusal = refusal(call, row, claim);
         if (refusal != null || claim == null) {
@@ -61,17 +77,17 @@ final class MoveRequests {
             return;
         }
         this.pending.computeIfAbsent(call.key(), (key) -> new LinkedHashMap<>()).put(call.request(), call);
-        this.state.later(PATIENCE, () -> expire(call));
+        this.member.later(PATIENCE, () -> expire(call));
         Message.MoveChild order = new Message.MoveChild(call.key(), claim.epoch(), call.target());
-        if (claim.member().equals(this.state.self())) {
+        if (claim.member().equals(this.member.self())) {
             receive(order);
         }
         else {
-            this.state.directory()
+            this.member.directory()
                 .members()
                 .stream()
                 .filter((member) -> member.id().equals(claim.member()))
-                .forEach((holder) -> this.state.send(holder.node(), order));
+                .forEach((holder) -> this.member.send(holder.node(), order));
         }
     }
 
@@ -82,7 +98,7 @@ final class MoveRequests {
         Member target = up(call.target());
         if (target == null) {
             return "no member " + call.target() + " takes children (expected: one of "
-                    + this.state.directory().up().stream().map(Member::id).toList() + ")";
+                    + this.member.directory().up().stream().map(Member::id).toList() + ")";
         }
         if (claim == null) {
             return "no member holds it; it is about to start where it belongs";
@@ -97,29 +113,34 @@ final class MoveRequests {
     }
 
     private @Nullable Member up(MemberId id) {
-        return this.state.directory().up().stream().filter((member) -> member.id().equals(id)).findFirst().orElse(null);
+        return this.member.directory()
+            .up()
+            .stream()
+            .filter((member) -> member.id().equals(id))
+            .findFirst()
+            .orElse(null);
     }
 
     /** A child of this member is to go elsewhere, or one of another member comes here. */
     void receive(Message.MoveChild order) {
-        if (order.target().equals(this.state.self())) {
+        if (order.target().equals(this.member.self())) {
             this.guests.add(order.key());
             return;
         }
-        ChildRecord row = this.state.view.row(order.key());
-        Claim claim = (row == null) ? null : row.claimOf(this.state.self());
+        ChildRecord row = this.view.row(order.key());
+        Claim claim = (row == null) ? null : row.claimOf(this.member.self());
         Member target = up(order.target());
         if (claim == null || claim.epoch() != order.epoch() || target == null) {
             return;
         }
-        this.state.send(target.node(), order);
+        this.member.send(target.node(), order);
         this.guests.remove(order.key());
-        Order latest = new Order(order.target(), this.state.now());
+        Order latest = new Order(order.target(), this.member.now());
         this.orders.put(order.key(), latest);
-        this.state.reconsider(order.key());
-        this.state.later(PATIENCE, () -> {
+        this.children.reconsider(order.key());
+        this.member.later(PATIENCE, () -> {
             if (this.orders.remove(order.key(), latest)) {
-                this.state.reconsider(order.key());
+                this.children.reconsider(order.key());
             }
         });
     }
@@ -134,12 +155,12 @@ final class MoveRequests {
         }
         Order wanted = this.orders.get(row.key());
         Member target = (wanted == null) ? null : up(wanted.target());
-        if (target == null || row.claimOf(this.state.self()) == null || row.claimOf(target.id()) != null) {
+        if (target == null || row.claimOf(this.member.self()) == null || row.claimOf(target.id()) != null) {
             this.orders.remove(row.key());
-            if (this.state.agreement.areMovesPaused()) {
+            if (this.agreement.areMovesPaused()) {
                 return holdersFirst(row, owners);
             }
-            boolean keeps = up(this.state.self()) == null;
+            boolean keeps = up(this.member.self()) == null;
             return keeps ? withSelf(row, owners, owners.size()) : owners;
         }
         return List.of(target);
@@ -147,7 +168,7 @@ final class MoveRequests {
 
     /** The child stays here although it belongs elsewhere. */
     private List<Member> withSelf(ChildRecord row, List<Member> owners, int place) {
-        Member self = this.state.directory().self();
+        Member self = this.member.directory().self();
         if (self.isLeaving() || row.isRemoved() || row.claimOf(self.id()) == null || owners.contains(self)) {
             return owners;
         }
@@ -165,13 +186,13 @@ final class MoveRequests {
             return owners;
         }
         Map<MemberId, Member> staying = new HashMap<>();
-        this.state.directory().staying().forEach((member) -> staying.put(member.id(), member));
+        this.member.directory().staying().forEach((member) -> staying.put(member.id(), member));
         Stream<Member> holders = row.claims()
             .stream()
             .sorted(Comparator.comparing(Claim::role))
             .map((claim) -> staying.get(claim.member()))
             .filter(Objects::nonNull);
-        return Stream.concat(holders, owners.stream()).distinct().limit(this.state.copies()).toList();
+        return Stream.concat(holders, owners.stream()).distinct().limit(this.strategies.copies()).toList();
     }
 
     /** Whether a child is here because somebody wanted it here. */
@@ -181,7 +202,7 @@ final class MoveRequests {
 
     /** Who is cordoned stays, and so do children that were moved by hand. */
     void membersChanged() {
-        List<MemberId> now = this.state.directory().staying().stream().map(Member::id).toList();
+        List<MemberId> now = this.member.directory().staying().stream().map(Member::id).toList();
         if (!now.equals(this.members)) {
             this.members = now;
             forget();
@@ -231,7 +252,7 @@ final class MoveRequests {
     }
 
     private void complete(long request, @Nullable String failure) {
-        this.state.outbox().add(new Effect.CompleteMove(request, failure));
+        this.member.outbox().add(new Effect.CompleteMove(request, failure));
     }
 
 }

@@ -9,7 +9,9 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
+import io.processhub.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Promotions {
 
-    private final HubState state;
+    private final LocalMember member;
 
-    Promotions(HubState state) {
-        this.state = state;
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final Roles roles;
+
+    Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.roles = roles;
     }
 
     /** Whether the replicas of a row need a look, beside the one that is held here. */
@@ -30,7 +41,7 @@ final class Promotions {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
             return false;
         }
-        return this.state.roles.lacksActive(row) || this.state.roles.hasGone(row);
+        return this.roles.lacksActive(row) || this.roles.hasGone(row);
     }
 
     /**
@@ -38,14 +49,13 @@ final class Promotions {
      * that nothing else is to be done yet.
      */
     boolean promote(ChildRecord row, Claim held, List<Member> owners, @Nullable LocalChild child) {
-        if (child == null || !canAct(child.phase()) || !this.state.roles.lacksActive(row)
-                || !held.equals(this.state.roles.successor(row, owners))) {
+        if (child == null || !canAct(child.phase()) || !this.roles.lacksActive(row)
+                || !held.equals(this.roles.successor(row, owners))) {
             return false;
         }
-        long epoch = this.state.roles.epochFor(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
+        long epoch = this.roles.epochFor(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
         if (epoch > 0) {
-            this.state.calls
-                .add(new RegistryCommand.Promote(row.key(), row.epoch(), gone(row), this.state.self(), epoch));
+            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone(row), this.member.self(), epoch));
         }
         return true;
     }
@@ -55,11 +65,11 @@ final class Promotions {
      * have changed since it got its claim. Answers whether it had another one.
      */
     boolean recast(ChildRecord row, Claim held, List<Member> owners) {
-        Role due = this.state.roles.due(row, held, owners);
+        Role due = this.roles.due(row, held, owners);
         if (due == held.role() || row.isRemoved()) {
             return false;
         }
-        this.state.calls.add(new RegistryCommand.Update(row.key(), held.member(), held.epoch(), held.state(),
+        this.calls.add(new RegistryCommand.Update(row.key(), held.member(), held.epoch(), held.state(),
                 held.incarnation(), held.error(), due));
         return true;
     }
@@ -73,7 +83,7 @@ final class Promotions {
 
     private Set<MemberId> gone(ChildRecord row) {
         Set<MemberId> gone = new HashSet<>();
-        row.claims().stream().map(Claim::member).filter(this.state::isGone).forEach(gone::add);
+        row.claims().stream().map(Claim::member).filter(this.member::isGone).forEach(gone::add);
         return gone;
     }
 
@@ -82,19 +92,19 @@ final class Promotions {
      * that stands by, and the claim away; answers whether there is one.
      */
     boolean passOn(ChildRecord row, Claim held, List<Member> owners) {
-        Claim heir = this.state.roles.heir(row, held, owners);
+        Claim heir = this.roles.heir(row, held, owners);
         if (heir == null) {
             return false;
         }
-        long epoch = this.state.roles.epochToHand(row, Role.ACTIVE, heir.member());
+        long epoch = this.roles.epochToHand(row, Role.ACTIVE, heir.member());
         if (epoch > 0) {
             Set<MemberId> gone = gone(row);
             gone.add(held.member());
-            LocalChild child = this.state.children.get(row.key());
+            LocalChild child = this.children.get(row.key());
             if (child != null) {
                 child.offer();
             }
-            this.state.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), epoch));
+            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), epoch));
         }
         return true;
     }
@@ -114,7 +124,7 @@ final class Promotions {
         if (child.role() == Role.ACTIVE || child.phase() != ChildPhase.RUNNING || claim.epoch() < child.epoch()) {
             return false;
         }
-        if (!row.isRemoved() && this.state.roles.permit(row.key(), claim)) {
+        if (!row.isRemoved() && this.roles.permit(row.key(), claim)) {
             follow(child, claim);
         }
         return true;
@@ -123,7 +133,7 @@ final class Promotions {
     private void follow(LocalChild child, Claim claim) {
         child.follow(claim);
         if (child.phase() == ChildPhase.RUNNING) {
-            this.state.outbox().add(child.changeClaim());
+            this.member.outbox().add(child.changeClaim());
         }
     }
 

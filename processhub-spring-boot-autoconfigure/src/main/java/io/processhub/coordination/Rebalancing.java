@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.protocol.LocalMember;
 
 /**
  * Whether children of this member are on their way, or are taken over by it, because
@@ -22,7 +23,9 @@ final class Rebalancing {
     /** One that takes longer is given up: a child may never end, or never be taken. */
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final Duration retryDelay;
 
     /** Whether nothing is left to be moved or taken over. */
     private final BooleanSupplier settled;
@@ -35,14 +38,15 @@ final class Rebalancing {
 
     private volatile boolean running;
 
-    Rebalancing(HubState state, BooleanSupplier settled) {
-        this.state = state;
+    Rebalancing(LocalMember member, BooleanSupplier settled, Duration retryDelay) {
+        this.member = member;
         this.settled = settled;
+        this.retryDelay = retryDelay;
         this.up = up();
     }
 
     private List<MemberId> up() {
-        return this.state.directory().up().stream().map(Member::id).toList();
+        return this.member.directory().up().stream().map(Member::id).toList();
     }
 
     /** May be asked from any thread. */
@@ -58,11 +62,11 @@ final class Rebalancing {
             // there is nobody to share with
             return;
         }
-        this.lastChange = this.state.now();
-        tell(new ProcessHubEvent.RedistributionStarted(without(this.up, before), without(before, this.up)));
+        this.lastChange = this.member.now();
+        this.member.tell(new ProcessHubEvent.RedistributionStarted(without(this.up, before), without(before, this.up)));
         if (!this.running) {
             this.running = true;
-            this.since = this.state.now();
+            this.since = this.member.now();
             lookLater();
         }
     }
@@ -73,16 +77,16 @@ final class Rebalancing {
     }
 
     private void lookLater() {
-        this.state.later(LOOK, this::look);
+        this.member.later(LOOK, this::look);
     }
 
     /** Members that change are looked at twice. */
     private void look() {
-        boolean given = !this.state.now().isBefore(this.lastChange.plus(this.state.settings.retryDelay()));
+        boolean given = !this.member.now().isBefore(this.lastChange.plus(this.retryDelay));
         if (given && this.settled.getAsBoolean()) {
             end(true);
         }
-        else if (!this.state.now().isBefore(this.since.plus(LONGEST))) {
+        else if (!this.member.now().isBefore(this.since.plus(LONGEST))) {
             end(false);
         }
         else {
@@ -92,11 +96,8 @@ final class Rebalancing {
 
     private void end(boolean complete) {
         this.running = false;
-        tell(new ProcessHubEvent.RedistributionEnded(Duration.between(this.since, this.state.now()), complete));
-    }
-
-    private void tell(ProcessHubEvent event) {
-        this.state.tell(event);
+        this.member
+            .tell(new ProcessHubEvent.RedistributionEnded(Duration.between(this.since, this.member.now()), complete));
     }
 
 }

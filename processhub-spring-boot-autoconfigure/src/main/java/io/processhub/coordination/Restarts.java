@@ -4,21 +4,28 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
+import io.processhub.RestartPolicy;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.quorum.QuorumStatus;
+import io.processhub.registry.Registry;
 import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the incarnations of this member's children: restarts them when their policies
- * say so, and tells of those that are parked.
+ * Follows the incarnations of this member's children: starts the first one, and the next
+ * when a policy, new arguments or somebody's wish call for it, and tells of children that
+ * are parked.
  */
 final class Restarts {
 
@@ -30,35 +37,57 @@ final class Restarts {
     /** Time after which a child that runs again is thought to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final QuorumStatus quorums;
+
+    private final Roles roles;
+
+    private final Arrivals arrivals;
+
+    /** Of children whose specs name none. */
+    private final RestartPolicy defaultPolicy;
+
+    private final Duration retryDelay;
 
     private final SequencedSet<ChildKey> starting = new LinkedHashSet<>();
 
     /** Types of permanent children that return at once, each told of once. */
     private final Set<String> returning = new HashSet<>();
 
-    Restarts(HubState state) {
-        this.state = state;
+    Restarts(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorums, Roles roles,
+            Arrivals arrivals, RestartPolicy defaultPolicy, Duration retryDelay) {
+        this.member = member;
+        this.children = children;
+        this.registry = registry;
+        this.quorums = quorums;
+        this.roles = roles;
+        this.arrivals = arrivals;
+        this.defaultPolicy = defaultPolicy;
+        this.retryDelay = retryDelay;
     }
 
     void begin() {
-        this.state.later(SLOW, this::markSlow);
+        this.member.later(SLOW, this::markSlow);
     }
 
     private void markSlow() {
         begin();
         for (ChildKey key : new ArrayList<>(this.starting)) {
-            LocalChild child = this.state.children.get(key);
+            LocalChild child = this.children.get(key);
             if (child == null || child.isUp() || child.phase() != ChildPhase.RUNNING) {
                 this.starting.remove(key);
             }
             else {
                 child.markOverdue();
-                this.state.work().soon(key);
+                this.member.work().soon(key);
             }
         }
-        this.state.children.values()
-            .stream()
+        this.children.all()
             .filter((child) -> !child.isUp() && child.phase() == ChildPhase.RUNNING)
             .forEach((child) -> this.starting.add(child.key()));
     }
@@ -66,13 +95,13 @@ final class Restarts {
     void up(Signal.ChildUp signal) {
         LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
-            this.state.arrivals.up(signal.key(), child.isArriving());
+            this.arrivals.up(signal.key(), child.isArriving());
             child.markUp();
             if (this.starting.remove(signal.key())) {
-                this.state.work().soon(signal.key());
+                this.member.work().soon(signal.key());
             }
             if (child.hasRecovered(signal.incarnation())) {
-                this.state.later(RECOVERY, () -> recovered(child, signal.incarnation()));
+                this.member.later(RECOVERY, () -> recovered(child, signal.incarnation()));
             }
         }
     }
@@ -80,7 +109,7 @@ final class Restarts {
     private void recovered(LocalChild child, int incarnation) {
         if (child.hasRecovered(incarnation)) {
             child.forgetError();
-            this.state.work().soon(child.key());
+            this.member.work().soon(child.key());
         }
     }
 
@@ -88,8 +117,8 @@ final class Restarts {
         LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null && child.phase() == ChildPhase.STOPPING) {
             child.markOverdue();
-            this.state.work().soon(signal.key());
-            tell(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
+            this.member.work().soon(signal.key());
+            this.member.tell(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
         }
     }
 
@@ -98,19 +127,19 @@ final class Restarts {
         if (child == null || !child.phase().hasThread()) {
             return;
         }
-        this.state.work().soon(signal.key());
-        RestartDecision decision = child.exited(signal.reason(), this.state.now());
+        this.member.work().soon(signal.key());
+        RestartDecision decision = child.exited(signal.reason(), this.member.now());
         if (decision instanceof RestartDecision.Restart restart) {
-            if (child.returnsAtOnce(signal.reason(), this.state.now()) && this.returning.add(child.spec().type())) {
-                this.state.warn("child " + child.key()
+            if (child.returnsAtOnce(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
+                this.member.warn("child " + child.key()
                         + " returned from its run method at once, and is started again and again, as it is permanent;"
                         + " if children of type " + child.spec().type()
                         + " may end, let their restart mode be transient");
             }
-            this.state.later(restart.delay(), () -> restart(child, signal.incarnation()));
+            this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
         }
         else if (decision instanceof RestartDecision.Park park && !child.isUnfit()) {
-            tell(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
+            this.member.tell(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
         }
     }
 
@@ -119,43 +148,113 @@ final class Restarts {
      * the claim names an incarnation that has not been.
      */
     void restart(Signal.Restart wish) {
-        ChildRecord row = this.state.view.row(wish.key());
+        ChildRecord row = this.registry.view().row(wish.key());
         Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(wish.holder());
         if (claim == null || claim.epoch() != wish.epoch()) {
             return;
         }
-        if (this.state.calls.isBusy(wish.key())) {
-            this.state.later(this.state.settings.retryDelay(), () -> restart(wish));
+        if (this.registry.calls().isBusy(wish.key())) {
+            this.member.later(this.retryDelay, () -> restart(wish));
             return;
         }
-        this.state.calls.add(new RegistryCommand.Update(wish.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
-                claim.incarnation() + 1, claim.error()));
+        this.registry.calls()
+            .add(new RegistryCommand.Update(wish.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
+                    claim.incarnation() + 1, claim.error()));
     }
 
     private void restart(LocalChild child, int after) {
         boolean waits = child.phase() == ChildPhase.WAITING && child.incarnation() == after;
-        if (!waits || this.state.children.get(child.key()) != child) {
+        if (!waits || this.children.get(child.key()) != child) {
             return;
         }
-        this.state.work().soon(child.key());
-        if (this.state.quorums.isMissing() || child.isOffered()
-                || !this.state.roles.permit(child.key(), child.current())) {
+        this.member.work().soon(child.key());
+        if (this.quorums.isMissing() || child.isOffered() || !this.roles.permit(child.key(), child.current())) {
             child.awaitStart();
         }
         else {
-            child.again(this.state.now());
-            this.state.outbox().add(child.start());
-            tell(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
+            child.again(this.member.now());
+            this.member.outbox().add(child.start());
+            this.member.tell(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
         }
     }
 
-    private @Nullable LocalChild find(ChildKey key, long epoch, int incarnation) {
-        LocalChild child = this.state.children.get(key);
-        return (child != null && child.is(epoch, incarnation)) ? child : null;
+    /** Starts the first incarnation of a child on this member. */
+    void start(ChildRecord row, Claim claim) {
+        ChildSpec spec = row.spec();
+        LocalChild child = new LocalChild(row, claim, policy(spec),
+                !this.registry.calls().hasTaken(spec.key(), claim.epoch()), this.member.now());
+        this.arrivals.started(spec.key());
+        this.children.add(child);
     }
 
-    private void tell(ProcessHubEvent event) {
-        this.state.tell(event);
+    /**
+     * Somebody has changed what should run. A child that is down gets another try with
+     * new arguments.
+     */
+    void change(ChildRecord row, LocalChild child) {
+        boolean anew = !Objects.equals(child.spec().args(), row.spec().args());
+        child.change(row, policy(row.spec()));
+        this.children.doubtPlace(row.key());
+        if (anew && !child.phase().hasThread()) {
+            beginRestart(child);
+        }
+    }
+
+    /** The child goes on with new arguments, and its state, when it has ended. */
+    void renew(LocalChild child) {
+        if (child.isWilling() && this.roles.handsOver(child.role())) {
+            this.children.freeze(child, true);
+        }
+        else {
+            this.children.stop(child);
+        }
+    }
+
+    /** Somebody wants another incarnation; it follows when the child has no thread. */
+    void beginRestart(LocalChild child) {
+        child.forgetFailures();
+        if (child.isToRun()) {
+            this.children.stop(child);
+        }
+        else if (child.phase() == ChildPhase.WAITING || child.phase() == ChildPhase.PARKED) {
+            child.awaitStart();
+        }
+    }
+
+    /**
+     * A child ends because its state was opened under a greater epoch. If the registry
+     * still says that it belongs here, its claim is renewed under one that is greater
+     * again; else the answer of the map tells who has it.
+     */
+    void superseded(Signal.ClaimSuperseded superseded) {
+        LocalChild child = this.children.get(superseded.key());
+        if (child != null && child.is(superseded.epoch(), superseded.incarnation())) {
+            child.superseded(superseded.by());
+            if (child.isToRun()) {
+                this.children.stop(child);
+            }
+            this.member.work().soon(child.key());
+        }
+    }
+
+    /**
+     * What answered once that it may not act has perhaps been believed, so it never acts
+     * again. If the child still belongs here, another incarnation takes its place.
+     */
+    void fenced(Signal.ChildFenced fenced) {
+        LocalChild child = this.children.get(fenced.key());
+        if (child != null && child.is(fenced.epoch(), fenced.incarnation()) && child.isToRun()) {
+            this.children.stop(child);
+        }
+    }
+
+    private RestartPolicy policy(ChildSpec spec) {
+        return (spec.restart() != null) ? spec.restart() : this.defaultPolicy;
+    }
+
+    private @Nullable LocalChild find(ChildKey key, long epoch, int incarnation) {
+        LocalChild child = this.children.get(key);
+        return (child != null && child.is(epoch, incarnation)) ? child : null;
     }
 
 }

@@ -8,7 +8,9 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.StoredRow;
+import io.processhub.registry.RegistryView;
 
 /**
  * When this member takes over children that have come back from the durable store: once
@@ -16,7 +18,9 @@ import io.processhub.protocol.StoredRow;
  */
 final class RestoredChildren {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final RegistryView view;
 
     private final TakeoverPace pace;
 
@@ -30,9 +34,10 @@ final class RestoredChildren {
 
     private boolean armed;
 
-    RestoredChildren(HubState state) {
-        this.state = state;
-        this.pace = new TakeoverPace(state.settings.recovery());
+    RestoredChildren(LocalMember member, RegistryView view, TakeoverPace pace) {
+        this.member = member;
+        this.view = view;
+        this.pace = pace;
     }
 
     /**
@@ -44,8 +49,8 @@ final class RestoredChildren {
         if (!StoredRow.isRecovered(row) || this.admitted.contains(key)) {
             return true;
         }
-        this.pace.meet(this.state.directory().members().size(), this.state.now());
-        if (this.pace.take(this.state.now())) {
+        this.pace.meet(this.member.directory().members().size(), this.member.now());
+        if (this.pace.take(this.member.now())) {
             this.waiting.remove(key);
             this.admitted.add(key);
         }
@@ -64,15 +69,15 @@ final class RestoredChildren {
     private void arm() {
         if (!this.armed) {
             this.armed = true;
-            this.state.timers().at(this.pace.next(this.state.now()), this::release);
+            this.member.timers().at(this.pace.next(this.member.now()), this::release);
         }
     }
 
     private void release() {
         this.armed = false;
-        List<ChildKey> next = this.waiting.stream().limit(this.pace.available(this.state.now())).toList();
+        List<ChildKey> next = this.waiting.stream().limit(this.pace.available(this.member.now())).toList();
         next.forEach(this.waiting::remove);
-        this.state.work().soon(next);
+        this.member.work().soon(next);
         this.admitted.removeIf(this::isTaken);
         if (!this.waiting.isEmpty() || !this.admitted.isEmpty()) {
             arm();
@@ -80,7 +85,7 @@ final class RestoredChildren {
     }
 
     private boolean isTaken(ChildKey key) {
-        ChildRecord row = this.state.view.row(key);
+        ChildRecord row = this.view.row(key);
         return row == null || !StoredRow.isRecovered(row);
     }
 

@@ -10,8 +10,9 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.quorum.ChildrenHere;
+import io.processhub.protocol.LocalMember;
 import io.processhub.quorum.LeaseTimes;
+import io.processhub.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,31 +20,40 @@ import org.jspecify.annotations.Nullable;
  * quorum. Where at most one may be active, voters keep the child for that one: its claim
  * is fenced. The others need no more than the lease of their member.
  */
-final class Roles implements ChildrenHere {
+final class Roles {
 
-    private final HubState state;
+    private final LocalMember member;
 
-    Roles(HubState state) {
-        this.state = state;
+    private final QuorumProtocol quorum;
+
+    private final StrategyCalls strategies;
+
+    private final LeaseTimes times;
+
+    Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
+        this.member = member;
+        this.quorum = quorum;
+        this.strategies = strategies;
+        this.times = times;
     }
 
     boolean isFenced(Role role) {
-        return this.state.voting.isRequired() && role == Role.ACTIVE && this.state.strategies.hasOneActive();
+        return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive();
     }
 
     /** Whether a child may run here under its claim now; asks the voters otherwise. */
     boolean permit(ChildKey key, Claim claim) {
-        return !isFenced(claim.role()) || this.state.grants.permit(key, claim.epoch());
+        return !isFenced(claim.role()) || this.quorum.grants().permit(key, claim.epoch());
     }
 
     /** Whether the voters keep a child for this member, but under a later epoch. */
     boolean isAhead(ChildKey key, Claim claim) {
-        return isFenced(claim.role()) && this.state.grants.isAhead(key, claim.epoch());
+        return isFenced(claim.role()) && this.quorum.grants().isAhead(key, claim.epoch());
     }
 
     /** Whether the voters keep a child of this member for somebody else. */
     boolean isTakenAway(LocalChild child) {
-        return isFenced(child.role()) && this.state.lease.epochOf(child.key()) != child.epoch();
+        return isFenced(child.role()) && this.quorum.lease().epochOf(child.key()) != child.epoch();
     }
 
     /**
@@ -52,7 +62,7 @@ final class Roles implements ChildrenHere {
      */
     long epochFor(ChildKey key, Role role, long above, long preferred) {
         if (isFenced(role)) {
-            return this.state.grants.epochFor(key, above, preferred);
+            return this.quorum.grants().epochFor(key, above, preferred);
         }
         return mayAdd(key) ? preferred : 0;
     }
@@ -60,7 +70,7 @@ final class Roles implements ChildrenHere {
     /** Epoch under which a child that has stopped may be handed over; 0 if not yet. */
     long epochToHand(ChildRecord row, Role role, MemberId to) {
         if (isFenced(role)) {
-            return this.state.grants.epochToHand(row.key(), to, row.epoch());
+            return this.quorum.grants().epochToHand(row.key(), to, row.epoch());
         }
         return mayAdd(row.key()) ? row.epoch() + 1 : 0;
     }
@@ -71,13 +81,12 @@ final class Roles implements ChildrenHere {
      * the larger one.
      */
     private boolean mayAdd(ChildKey key) {
-        LeaseTimes lease = this.state.settings.lease().times();
-        Instant confirmed = this.state.voting.isRequired() ? this.state.lease.until() : Instant.MAX;
+        Instant confirmed = this.quorum.voting().isRequired() ? this.quorum.lease().until() : Instant.MAX;
         if (confirmed.equals(Instant.MAX)
-                || this.state.directory().lastDeparture().plus(lease.duration()).isBefore(confirmed)) {
+                || this.member.directory().lastDeparture().plus(this.times.duration()).isBefore(confirmed)) {
             return true;
         }
-        this.state.later(lease.interval(), () -> this.state.work().soon(key));
+        this.member.later(this.times.interval(), () -> this.member.work().soon(key));
         return false;
     }
 
@@ -86,8 +95,8 @@ final class Roles implements ChildrenHere {
      * child, that of the active replica if there is only one.
      */
     boolean handsOver(Role role) {
-        return this.state.strategies.handsOver()
-                && (this.state.copies() == 1 || role == Role.ACTIVE && this.state.strategies.hasOneActive());
+        return this.strategies.handsOver()
+                && (this.strategies.copies() == 1 || role == Role.ACTIVE && this.strategies.hasOneActive());
     }
 
     /**
@@ -96,20 +105,20 @@ final class Roles implements ChildrenHere {
      * state.
      */
     boolean movesHot(Role role) {
-        boolean overlaps = this.state.copies() == 1 || !this.state.strategies.hasOneActive();
-        return this.state.strategies.isHot() && (overlaps || handsOver(role));
+        boolean overlaps = this.strategies.copies() == 1 || !this.strategies.hasOneActive();
+        return this.strategies.isHot() && (overlaps || handsOver(role));
     }
 
     /** Claims whose holders are not gone. */
     List<Claim> live(ChildRecord row) {
-        return hasGone(row) ? row.claims().stream().filter((claim) -> !this.state.isGone(claim.member())).toList()
+        return hasGone(row) ? row.claims().stream().filter((claim) -> !this.member.isGone(claim.member())).toList()
                 : row.claims();
     }
 
     boolean hasGone(ChildRecord row) {
         // asked for every row whenever members come or go
         for (Claim claim : row.claims()) {
-            if (this.state.isGone(claim.member())) {
+            if (this.member.isGone(claim.member())) {
                 return true;
             }
         }
@@ -118,7 +127,7 @@ final class Roles implements ChildrenHere {
 
     /** Whether replicas stand by, and none is active. */
     boolean lacksActive(ChildRecord row) {
-        return !row.isRemoved() && this.state.strategies.hasOneActive() && !has(live(row), Role.ACTIVE);
+        return !row.isRemoved() && this.strategies.hasOneActive() && !has(live(row), Role.ACTIVE);
     }
 
     private static boolean has(List<Claim> claims, Role role) {
@@ -150,7 +159,7 @@ final class Roles implements ChildrenHere {
      * by at an owner. Null if there is none, or this one is not the only active one.
      */
     @Nullable Claim heir(ChildRecord row, Claim held, List<Member> owners) {
-        if (held.role() != Role.ACTIVE || !this.state.strategies.hasOneActive()) {
+        if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive()) {
             return null;
         }
         Claim next = successor(row, owners);
@@ -165,7 +174,7 @@ final class Roles implements ChildrenHere {
             return List.of();
         }
         List<MemberId> order = new ArrayList<>(owners.stream().map(Member::id).toList());
-        this.state.directory()
+        this.member.directory()
             .staying()
             .stream()
             .map(Member::id)
@@ -183,8 +192,8 @@ final class Roles implements ChildrenHere {
      * say changes nothing.
      */
     Role due(ChildRecord row, Claim held, List<Member> owners) {
-        Role others = this.state.strategies.role(Math.max(1, this.state.copies() - 1));
-        if (!this.state.strategies.hasOneActive()) {
+        Role others = this.strategies.role(Math.max(1, this.strategies.copies() - 1));
+        if (!this.strategies.hasOneActive()) {
             return (others == Role.ACTIVE) ? others : held.role();
         }
         if (row.claims().size() < 2) {
@@ -208,13 +217,13 @@ final class Roles implements ChildrenHere {
      * somebody else has to go first.
      */
     @Nullable Role toTake(ChildRecord row, List<Member> owners, int place) {
-        if (!this.state.strategies.hasOneActive()) {
-            return this.state.strategies.role(place);
+        if (!this.strategies.hasOneActive()) {
+            return this.strategies.role(place);
         }
         if (!lacksActive(row)) {
             return Role.PASSIVE;
         }
-        boolean first = this.state.self().equals(ownerWithoutClaim(row, owners));
+        boolean first = this.member.self().equals(ownerWithoutClaim(row, owners));
         return (first && successor(row, owners) == null) ? Role.ACTIVE : null;
     }
 
@@ -226,20 +235,6 @@ final class Roles implements ChildrenHere {
             }
         }
         return null;
-    }
-
-    @Override
-    public boolean needs(ChildKey key) {
-        LocalChild child = this.state.children.get(key);
-        return child != null && isFenced(child.role()) || this.state.calls.isBusy(key);
-    }
-
-    @Override
-    public void offered(ChildKey key) {
-        LocalChild child = this.state.children.get(key);
-        if (child != null) {
-            child.offer();
-        }
     }
 
 }

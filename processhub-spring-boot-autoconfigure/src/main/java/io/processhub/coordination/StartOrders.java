@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -18,10 +19,13 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
-import io.processhub.Quorum;
 import io.processhub.Role;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.RegistryCommand;
+import io.processhub.quorum.LeaseTimes;
+import io.processhub.quorum.QuorumProtocol;
+import io.processhub.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +44,31 @@ final class StartOrders {
 
     private static final Duration LONGEST_BUILDING = Duration.ofMinutes(10);
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final QuorumProtocol quorum;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final LeaseTimes times;
 
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
-    StartOrders(HubState state) {
-        this.state = state;
+    StartOrders(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
+            StrategyCalls strategies, Roles roles, LeaseTimes times) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.quorum = quorum;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.times = times;
     }
 
     private static final class Order {
@@ -92,25 +115,23 @@ final class StartOrders {
 
     /** Takes the children that this member owns, and passes on the others. */
     void receive(Message.StartChildren message) {
-        if (this.state.strategies.trustsCaller() && isAdmitted(message.specs())) {
+        if (this.strategies.trustsCaller() && isAdmitted(message.specs())) {
             message.specs().forEach((spec) -> accept(message, spec));
             return;
         }
-        Map<ChildKey, List<Member>> owners = this.state.owners(message.specs());
+        Map<ChildKey, List<Member>> owners = this.strategies.owners(message.specs());
         if (owners == null) {
-            message.specs()
-                .forEach((spec) -> this.state.outbox()
-                    .failed(message.replyTo(), message.request(), unknown(spec.key())));
+            message.specs().forEach((spec) -> fail(message, StrategyCalls.unknownOwner(spec.key())));
             return;
         }
         Map<String, List<ChildSpec>> elsewhere = new LinkedHashMap<>();
         for (ChildSpec spec : message.specs()) {
             List<Member> owning = owners.getOrDefault(spec.key(), List.of());
             if (owning.isEmpty()) {
-                this.state.outbox().failed(message.replyTo(), message.request(), nobody(this.state, spec.key()));
+                fail(message, this.strategies.noOwner(spec.key()));
             }
-            else if (ClaimDecisions.placeIn(owning, this.state.self()) >= 0
-                    || message.hops() >= MAX_HOPS && this.state.directory().self().isUp()) {
+            else if (ClaimDecisions.placeIn(owning, this.member.self()) >= 0
+                    || message.hops() >= MAX_HOPS && this.member.directory().self().isUp()) {
                 accept(message, spec);
             }
             else {
@@ -118,36 +139,26 @@ final class StartOrders {
             }
         }
         elsewhere.forEach((node, specs) -> {
-            this.state.send(node, message.passedOn(specs));
-            this.state.tell(new ProcessHubEvent.StartsForwarded(node, specs.stream().map(ChildSpec::key).toList()));
+            this.member.send(node, message.passedOn(specs));
+            this.member.tell(new ProcessHubEvent.StartsForwarded(node, specs.stream().map(ChildSpec::key).toList()));
         });
     }
 
-    static ChildError nobody(HubState state, ChildKey key) {
-        return new ChildError.Refused(key,
-                state.directory().up().isEmpty() ? "no member takes children at the moment; try again when one is up"
-                        : "the distribution strategy names no member for it");
-    }
-
-    static ChildError unknown(ChildKey key) {
-        return new ChildError.Refused(key, "the distribution strategy failed, so it has no owner; see the log");
-    }
-
     private boolean isAdmitted(List<ChildSpec> specs) {
-        Member self = this.state.directory().self();
+        Member self = this.member.directory().self();
         return self.isUp() && specs.stream().allMatch(self::canRun);
     }
 
     private void accept(Message.StartChildren message, ChildSpec spec) {
         this.orders.computeIfAbsent(spec.key(), (key) -> new ArrayDeque<>(1))
-            .add(new Order(message, spec, this.state.now().plusSeconds(PATIENCE_SECONDS)));
-        this.state.work().soon(spec.key());
+            .add(new Order(message, spec, this.member.now().plusSeconds(PATIENCE_SECONDS)));
+        this.member.work().soon(spec.key());
     }
 
     /** The bean of a child is built. */
     void up(ChildKey key) {
         if (this.orders.containsKey(key)) {
-            this.state.work().soon(key);
+            this.member.work().soon(key);
         }
     }
 
@@ -191,7 +202,7 @@ final class StartOrders {
         if (!order.awaitBuilt || row == null || row.isRemoved() || row.startId() != order.request) {
             return false;
         }
-        LocalChild child = this.state.children.get(order.spec.key());
+        LocalChild child = this.children.get(order.spec.key());
         if (order.unbuilt == null && child != null) {
             order.unbuilt = child.unbuilt();
         }
@@ -201,50 +212,45 @@ final class StartOrders {
         if (child != null && !child.phase().hasThread()) {
             child.awaitStart();
         }
-        this.state.calls
-            .add(new RegistryCommand.Withdraw(row.key(), order.request, Math.max(1, this.state.now().toEpochMilli())));
+        this.calls.add(new RegistryCommand.Withdraw(row.key(), order.request, this.member.nowAsRemoval()));
         return true;
     }
 
     /** Whether a child that runs here, or is about to, is waited for. */
     private boolean isAwaited(Order order, ChildRecord row) {
-        LocalChild child = this.state.children.get(row.key());
-        return order.awaitBuilt && row.claimOf(this.state.self()) != null && (child == null || !child.isUp());
+        LocalChild child = this.children.get(row.key());
+        return order.awaitBuilt && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
     }
 
     /** A bean may take longer than a start, unless this member is about to leave. */
     private boolean isLate(Order order) {
-        boolean patient = order.awaitBuilt && !this.state.isDraining();
+        boolean patient = order.awaitBuilt && !this.member.isDraining();
         return order.unbuilt == null
-                && order.deadline.plus(patient ? LONGEST_BUILDING : Duration.ZERO).isBefore(this.state.now());
+                && order.deadline.plus(patient ? LONGEST_BUILDING : Duration.ZERO).isBefore(this.member.now());
     }
 
     private boolean answer(Order order, @Nullable ChildRecord row) {
         if (order.unbuilt != null) {
-            this.state.outbox()
-                .failed(order.replyTo, order.request,
-                        new ChildError.Refused(order.spec.key(), "it could not be built, " + order.unbuilt));
+            fail(order, new ChildError.Refused(order.spec.key(), "it could not be built, " + order.unbuilt));
             return true;
         }
         if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
             // to start it once more would undo the stop
-            this.state.outbox()
-                .failed(order.replyTo, order.request, new ChildError.Refused(row.key(), Message.StartAnswer.STOPPED));
+            fail(order, new ChildError.Refused(row.key(), Message.StartAnswer.STOPPED));
             return true;
         }
         if (row == null || row.isRemoved() || row.startId() == order.request && isAwaited(order, row)) {
             return false;
         }
         if (row.startId() == order.request) {
-            List<Claim> live = this.state.roles.live(row);
+            List<Claim> live = this.roles.live(row);
             if (!live.isEmpty()) {
-                this.state.outbox().started(order.replyTo, order.request, row.key(), live.getFirst());
+                this.member.outbox().started(order.replyTo, order.request, row.key(), live.getFirst());
             }
             return !live.isEmpty();
         }
         if (order.confirmed) {
-            this.state.outbox()
-                .failed(order.replyTo, order.request, new ChildError.AlreadyExists(row.key(), row.claims()));
+            fail(order, new ChildError.AlreadyExists(row.key(), row.claims()));
             return true;
         }
         return false;
@@ -260,21 +266,20 @@ final class StartOrders {
         }
         if (row != null && !row.isRemoved()) {
             order.confirmed = true;
-            this.state.calls.restore(row);
+            this.calls.restore(row);
             return true;
         }
         long above = (row == null) ? 0 : row.epoch();
-        Role role = this.state.strategies.role(0);
-        long epoch = this.state.roles.epochFor(order.spec.key(), role, above,
-                Math.max(above + 1, this.state.freshEpoch()));
+        Role role = this.strategies.role(0);
+        long epoch = this.roles.epochFor(order.spec.key(), role, above, Math.max(above + 1, this.member.freshEpoch()));
         if (epoch > 0) {
             order.confirmed = true;
             order.begun = true;
-            this.state.calls.add(new RegistryCommand.Create(order.spec, order.request, this.state.self(), role, epoch,
+            this.calls.add(new RegistryCommand.Create(order.spec, order.request, this.member.self(), role, epoch,
                     order.unlessStopped));
             return true;
         }
-        return this.state.grants.isRefused(order.spec.key()) && askWhoHas(order, row);
+        return this.quorum.grants().isRefused(order.spec.key()) && askWhoHas(order, row);
     }
 
     /** Somebody holds a child of which this member does not know: the map may. */
@@ -283,7 +288,7 @@ final class StartOrders {
             return false;
         }
         order.confirmed = true;
-        this.state.calls.add(RegistryCommand.read(order.spec.key()));
+        this.calls.add(RegistryCommand.read(order.spec.key()));
         return true;
     }
 
@@ -292,27 +297,12 @@ final class StartOrders {
      * begun is refused, so that nobody waits until the time of the call is over.
      */
     void quorumLost() {
-        this.state.later(this.state.settings.lease().duration(), () -> {
-            if (this.state.quorums.isMissing()) {
-                Set.copyOf(this.orders.keySet()).forEach(this::refuseForLackOfQuorum);
+        this.member.later(this.times.duration(), () -> {
+            if (this.quorum.quorums().isMissing()) {
+                Set.copyOf(this.orders.keySet())
+                    .forEach((key) -> fail(key, this.quorum.quorums().refusal(key), (order) -> !order.begun));
             }
         });
-    }
-
-    private void refuseForLackOfQuorum(ChildKey key) {
-        Quorum quorum = this.state.quorums.published();
-        Deque<Order> waiting = this.orders.getOrDefault(key, new ArrayDeque<>());
-        waiting.removeIf((order) -> {
-            if (!order.begun) {
-                this.state.outbox()
-                    .failed(order.replyTo, order.request,
-                            new ChildError.NoQuorum(key, quorum.visible(), quorum.required()));
-            }
-            return !order.begun;
-        });
-        if (waiting.isEmpty()) {
-            this.orders.remove(key);
-        }
     }
 
     /** The durable store did not take the child. */
@@ -329,16 +319,24 @@ final class StartOrders {
 
     /** But for children that are not there yet, or still, though they cannot be built. */
     private void fail(ChildKey key, ChildError error) {
+        fail(key, error, (order) -> order.unbuilt == null);
+    }
+
+    private void fail(ChildKey key, ChildError error, Predicate<Order> concerned) {
         Deque<Order> waiting = this.orders.getOrDefault(key, new ArrayDeque<>());
-        waiting.removeIf((order) -> {
-            if (order.unbuilt == null) {
-                this.state.outbox().failed(order.replyTo, order.request, error);
-            }
-            return order.unbuilt == null;
-        });
+        waiting.stream().filter(concerned).forEach((order) -> fail(order, error));
+        waiting.removeIf(concerned);
         if (waiting.isEmpty()) {
             this.orders.remove(key);
         }
+    }
+
+    private void fail(Order order, ChildError error) {
+        this.member.outbox().failed(order.replyTo, order.request, error);
+    }
+
+    private void fail(Message.StartChildren message, ChildError error) {
+        this.member.outbox().failed(message.replyTo(), message.request(), error);
     }
 
 }

@@ -12,12 +12,14 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
-import io.processhub.Quorum;
 import io.processhub.protocol.Effect;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Outbox;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.quorum.QuorumStatus;
+import io.processhub.registry.Registry;
 
 /**
  * Starts that the application on this member has asked for, until all answers are in and
@@ -26,7 +28,15 @@ import io.processhub.protocol.Signal;
  */
 final class StartRequests {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final Registry registry;
+
+    private final QuorumStatus quorums;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
 
     private final Map<Long, PendingStart> pending = new LinkedHashMap<>();
 
@@ -38,20 +48,20 @@ final class StartRequests {
 
     private final LateStarts late;
 
-    StartRequests(HubState state) {
-        this.state = state;
-        this.late = new LateStarts(state);
-    }
-
-    /** Starts that may happen though they were answered as failed. */
-    LateStarts late() {
-        return this.late;
+    StartRequests(LocalMember member, Registry registry, QuorumStatus quorums, StrategyCalls strategies, Roles roles,
+            LateStarts late) {
+        this.member = member;
+        this.registry = registry;
+        this.quorums = quorums;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.late = late;
     }
 
     void begin(Signal.Start call) {
         PendingStart start = new PendingStart(call);
         this.late.wanted(call);
-        if (this.state.quorums.isMissing()) {
+        if (this.quorums.isMissing()) {
             await(start);
             return;
         }
@@ -61,25 +71,25 @@ final class StartRequests {
         }
         long request = call.request();
         this.pending.put(request, start);
-        this.state.later(call.timeout(), () -> expire(request));
-        this.state.strategies.refusals(start.unanswered(), this.state.placements())
+        this.member.later(call.timeout(), () -> expire(request));
+        this.strategies.refusals(start.unanswered())
             .forEach((key, reason) -> start.fail(new ChildError.Refused(key, reason)));
         route(start, start.unanswered());
-        if (this.state.copies() > 1) {
-            this.state.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
+        if (this.strategies.copies() > 1) {
+            this.member.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
         }
         completeIfDone(start);
     }
 
     /** Refuses a start, unless there has been no quorum yet: then it waits for one. */
     private void await(PendingStart start) {
-        if (!this.state.quorums.isAwaited()) {
+        if (!this.quorums.isAwaited()) {
             refuseForLackOfQuorum(start);
             return;
         }
         this.waiting.add(start.call());
         long request = start.call().request();
-        this.state.later(start.call().timeout(), () -> giveUp(request));
+        this.member.later(start.call().timeout(), () -> giveUp(request));
     }
 
     private void giveUp(long request) {
@@ -92,15 +102,13 @@ final class StartRequests {
     }
 
     private void refuseForLackOfQuorum(PendingStart start) {
-        Quorum quorum = this.state.quorums.published();
-        start.unanswered()
-            .forEach((spec) -> start.fail(new ChildError.NoQuorum(spec.key(), quorum.visible(), quorum.required())));
+        start.unanswered().forEach((spec) -> start.fail(this.quorums.refusal(spec.key())));
         complete(start);
     }
 
     /** Starts what has waited for the first quorum. */
     void quorumChanged() {
-        if (!this.state.quorums.isMissing()) {
+        if (!this.quorums.isMissing()) {
             List<Signal.Start> ready = List.copyOf(this.waiting);
             this.waiting.clear();
             ready.forEach(this::begin);
@@ -110,7 +118,7 @@ final class StartRequests {
     private boolean refuseExisting(PendingStart start) {
         boolean refused = false;
         for (ChildSpec spec : start.unanswered()) {
-            ChildRecord row = this.state.view.row(spec.key());
+            ChildRecord row = this.registry.view().row(spec.key());
             if (row != null && !row.isRemoved()) {
                 start.fail(new ChildError.AlreadyExists(spec.key(), row.claims()));
                 refused = true;
@@ -120,16 +128,16 @@ final class StartRequests {
     }
 
     private void route(PendingStart start, List<ChildSpec> specs) {
-        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.state.owners(specs);
+        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
         if (owners == null) {
-            specs.forEach((spec) -> start.fail(StartOrders.unknown(spec.key())));
+            specs.forEach((spec) -> start.fail(StrategyCalls.unknownOwner(spec.key())));
             return;
         }
         Map<Member, List<ChildSpec>> byOwner = new LinkedHashMap<>();
         for (ChildSpec spec : specs) {
             List<Member> owning = owners.getOrDefault(spec.key(), List.of());
             if (owning.isEmpty()) {
-                start.fail(StartOrders.nobody(this.state, spec.key()));
+                start.fail(this.strategies.noOwner(spec.key()));
             }
             else {
                 start.ask(spec.key(), owning);
@@ -140,9 +148,9 @@ final class StartRequests {
     }
 
     private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
-        String here = this.state.directory().self().node();
+        String here = this.member.directory().self().node();
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
-            this.state.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
+            this.member.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
                     start.call().awaitBuilt(), start.call().unlessStopped()));
         }
     }
@@ -170,7 +178,7 @@ final class StartRequests {
      * any real row.
      */
     private void remember(ChildSpec spec, Claim claim, long request) {
-        this.state.registry.learn(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
+        this.registry.learn(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
     }
 
     /** The row of a child is another one than before. */
@@ -184,9 +192,9 @@ final class StartRequests {
 
     /** Whoever waits for the replicas of a child that runs no more waits in vain. */
     private void look(PendingStart start, ChildKey key) {
-        ChildRecord row = this.state.view.row(key);
+        ChildRecord row = this.registry.view().row(key);
         boolean runs = row != null && !row.isRemoved() && row.startId() == start.call().request();
-        if (row != null && runs && start.lacksReplicas(key, this.state.roles.live(row))) {
+        if (row != null && runs && start.lacksReplicas(key, this.roles.live(row))) {
             PendingStart former = this.growing.put(key, start);
             if (former != null && former != start) {
                 former.close(key);
@@ -205,14 +213,14 @@ final class StartRequests {
      */
     private void seekReplicas(long request) {
         PendingStart start = this.pending.get(request);
-        if (start == null || this.state.quorums.isMissing()) {
+        if (start == null || this.quorums.isMissing()) {
             return;
         }
         for (ChildSpec spec : start.growing()) {
-            ChildRecord row = this.state.view.row(spec.key());
-            if (row != null && !this.state.calls.isBusy(spec.key())) {
-                this.state.outbox().publish(row);
-                this.state.calls.add(RegistryCommand.read(spec.key()));
+            ChildRecord row = this.registry.view().row(spec.key());
+            if (row != null && !this.registry.calls().isBusy(spec.key())) {
+                this.member.outbox().publish(row);
+                this.registry.calls().add(RegistryCommand.read(spec.key()));
             }
         }
     }
@@ -222,7 +230,7 @@ final class StartRequests {
         for (PendingStart start : List.copyOf(this.pending.values())) {
             route(start, start.unanswered().stream().filter((spec) -> {
                 Member asked = start.asked(spec.key());
-                return asked == null || !this.state.directory().isHere(asked.id());
+                return asked == null || !this.member.directory().isHere(asked.id());
             }).toList());
             expectReplicas(start, start.growing());
             completeIfDone(start);
@@ -230,7 +238,7 @@ final class StartRequests {
     }
 
     private void expectReplicas(PendingStart start, List<ChildSpec> specs) {
-        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.state.owners(specs);
+        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
         if (owners != null) {
             specs.forEach((spec) -> {
                 start.expect(spec.key(), owners.getOrDefault(spec.key(), List.of()));
@@ -259,7 +267,7 @@ final class StartRequests {
         if (!start.call().unlessStopped()) {
             this.late.add(start.call().request(), start.doubtful());
         }
-        this.state.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
+        this.member.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
     }
 
 }

@@ -16,11 +16,14 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.Quorum;
 import io.processhub.StopResult;
 import io.processhub.protocol.Effect;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.quorum.QuorumProtocol;
+import io.processhub.registry.MapCalls;
+import io.processhub.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StopRequests {
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    private final MapCalls calls;
+
+    private final QuorumProtocol quorum;
 
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
@@ -38,8 +47,11 @@ final class StopRequests {
     /** Children that nobody holds any more, unless this member is cut off. */
     private final Set<ChildKey> unconfirmed = new LinkedHashSet<>();
 
-    StopRequests(HubState state) {
-        this.state = state;
+    StopRequests(LocalMember member, RegistryView view, MapCalls calls, QuorumProtocol quorum) {
+        this.member = member;
+        this.view = view;
+        this.calls = calls;
+        this.quorum = quorum;
     }
 
     private static final class Pending {
@@ -62,14 +74,12 @@ final class StopRequests {
 
     }
 
-    /**
-     * Stop of one child for one call; {@code holders} is null until the map has confirmed
-     * it.
-     */
+    /** Stop of one child for one call. */
     private static final class Stop {
 
         private final Pending call;
 
+        /** Null until the map has confirmed it. */
         private @Nullable List<MemberId> holders;
 
         /** Start that is to be undone; null until this member knows of one. */
@@ -101,38 +111,28 @@ final class StopRequests {
     }
 
     void begin(Signal.Stop call) {
-        Pending pending = new Pending(call, Math.max(1, this.state.now().toEpochMilli()));
-        if (this.state.quorums.isMissing()) {
-            Quorum quorum = this.state.quorums.published();
-            call.keys()
-                .forEach(
-                        (key) -> pending.errors.add(new ChildError.NoQuorum(key, quorum.visible(), quorum.required())));
+        Pending pending = new Pending(call, this.member.nowAsRemoval());
+        if (this.quorum.quorums().isMissing()) {
+            call.keys().forEach((key) -> pending.errors.add(this.quorum.quorums().refusal(key)));
             complete(pending);
             return;
         }
         this.pending.put(call.request(), pending);
+        // children have this time to end when they are told to
+        Duration longestGrace = Duration.ZERO;
         for (ChildKey key : call.keys()) {
+            ChildRecord row = this.view.row(key);
+            if (row != null && row.spec().shutdown().compareTo(longestGrace) > 0) {
+                longestGrace = row.spec().shutdown();
+            }
             Stop stop = new Stop(pending);
-            stop.means(this.state.view.row(key));
+            stop.means(row);
             pending.open.put(key, stop);
             this.byKey.computeIfAbsent(key, (k) -> new ArrayList<>(1)).add(stop);
-            this.state.work().soon(key);
+            this.member.work().soon(key);
         }
         long request = call.request();
-        this.state.timers()
-            .at(this.state.now().plus(call.timeout()).plus(longestGrace(call.keys())), () -> expire(request));
-    }
-
-    /** Children have this time to end when they are told to. */
-    private Duration longestGrace(List<ChildKey> keys) {
-        Duration longest = Duration.ZERO;
-        for (ChildKey key : keys) {
-            ChildRecord row = this.state.view.row(key);
-            if (row != null && row.spec().shutdown().compareTo(longest) > 0) {
-                longest = row.spec().shutdown();
-            }
-        }
-        return longest;
+        this.member.later(call.timeout().plus(longestGrace), () -> expire(request));
     }
 
     /** Children for which something is left to do. */
@@ -149,7 +149,7 @@ final class StopRequests {
         stops.forEach(this::doubt);
         Stop next = stops.stream().filter((stop) -> stop.holders == null).findFirst().orElse(null);
         if (next != null) {
-            this.state.calls.add(removal(next, key, row));
+            this.calls.add(removal(next, key, row));
             return true;
         }
         List.copyOf(stops)
@@ -179,7 +179,7 @@ final class StopRequests {
      * merged.
      */
     private void doubt(Stop stop) {
-        if (stop.holders != null && stop.removedAt.isBefore(this.state.lease.validSince())) {
+        if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
             stop.holders = null;
             stop.doubtful = true;
             stop.overAt = null;
@@ -191,15 +191,15 @@ final class StopRequests {
      * this side of a split, and would not know that it was stopped.
      */
     private boolean isConfirmed(ChildKey key, Stop stop) {
-        if (!this.state.voting.isRequired()) {
+        if (!this.quorum.voting().isRequired()) {
             return true;
         }
         Instant overAt = stop.overAt;
         if (overAt == null) {
-            stop.overAt = this.state.now();
-            this.state.lease.askSoon();
+            stop.overAt = this.member.now();
+            this.quorum.lease().askSoon();
         }
-        else if (!this.state.lease.confirmedAt().isBefore(overAt)) {
+        else if (!this.quorum.lease().confirmedAt().isBefore(overAt)) {
             return true;
         }
         this.unconfirmed.add(key);
@@ -208,7 +208,7 @@ final class StopRequests {
 
     /** Goes on with stops that have waited for that. */
     void leaseRenewed() {
-        this.state.work().soon(this.unconfirmed);
+        this.member.work().soon(this.unconfirmed);
         this.unconfirmed.clear();
     }
 
@@ -218,7 +218,7 @@ final class StopRequests {
      */
     private boolean isOver(Stop stop, @Nullable ChildRecord row) {
         return row == null || !Objects.equals(row.startId(), stop.startId)
-                || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.state.isGone(claim.member()));
+                || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isGone(claim.member()));
     }
 
     /** It had been stopped before. */
@@ -247,7 +247,7 @@ final class StopRequests {
     }
 
     private void answered(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
-        ChildRecord known = this.state.view.row(key);
+        ChildRecord known = this.view.row(key);
         if (row == null && known != null && !known.isSettled()) {
             return;
         }
@@ -260,7 +260,7 @@ final class StopRequests {
             else if (row != null && (row.removedAt() == now || !row.claims().isEmpty())) {
                 stop.startId = row.startId();
                 stop.holders = holders(row);
-                stop.removedAt = this.state.now();
+                stop.removedAt = this.member.now();
             }
             else if (stop.holders == null) {
                 notFound(key, stop);
@@ -316,9 +316,8 @@ final class StopRequests {
     private void timeOut(Pending pending, ChildKey key) {
         Stop stop = pending.open.get(key);
         if (stop != null) {
-            List<MemberId> holders = stop.holders;
-            String waitedFor = (holders == null) ? "the registry map"
-                    : String.join(", ", holders.stream().map(MemberId::value).toList());
+            String waitedFor = (stop.holders == null) ? "the registry map"
+                    : String.join(", ", stop.holders.stream().map(MemberId::value).toList());
             pending.errors.add(new ChildError.TimedOut(key, waitedFor));
             close(key, stop);
         }
@@ -343,8 +342,8 @@ final class StopRequests {
                 stopped.put(key, members);
             }
         }
-        this.state.outbox()
-            .add(new Effect.CompleteStop(pending.call.request(), new StopResult(stopped, pending.errors)));
+        StopResult result = new StopResult(stopped, pending.errors);
+        this.member.outbox().add(new Effect.CompleteStop(pending.call.request(), result));
     }
 
 }

@@ -15,7 +15,10 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.protocol.Agreement;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.Message;
+import io.processhub.registry.Registry;
 
 /**
  * Children that cannot run where they belong: another member gave them to this one, where
@@ -31,7 +34,17 @@ final class UnfitChildren {
      */
     private static final int PATIENCE = 5;
 
-    private final HubState state;
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Agreement agreement;
 
     private final Claims claims;
 
@@ -55,8 +68,14 @@ final class UnfitChildren {
      * Unfit children of a member.
      * @param guest whether a child was given to this member by another one
      */
-    UnfitChildren(HubState state, Claims claims, Predicate<ChildKey> guest) {
-        this.state = state;
+    UnfitChildren(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies, Roles roles,
+            Agreement agreement, Claims claims, Predicate<ChildKey> guest) {
+        this.member = member;
+        this.children = children;
+        this.registry = registry;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.agreement = agreement;
         this.claims = claims;
         this.guest = guest;
     }
@@ -73,8 +92,8 @@ final class UnfitChildren {
         List<ChildRecord> rows = List.copyOf(this.unfit.values());
         this.unfit.clear();
         List<ChildSpec> specs = rows.stream().map(ChildRecord::spec).toList();
-        Map<ChildKey, List<Member>> owners = this.state.owners(specs);
-        Map<ChildKey, List<Member>> others = this.state.ownersBesideThis(specs);
+        Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
+        Map<ChildKey, List<Member>> others = this.strategies.ownersBesideThis(specs);
         for (ChildRecord row : rows) {
             boolean belongsHere = owners != null && isDue(row.key(), owners.getOrDefault(row.key(), List.of()));
             handOn(row, (belongsHere && others != null) ? others.getOrDefault(row.key(), List.of()) : List.of());
@@ -82,34 +101,34 @@ final class UnfitChildren {
     }
 
     private boolean isDue(ChildKey key, List<Member> owners) {
-        MemberId self = this.state.self();
-        boolean stays = this.state.agreement.areMovesPaused() && !this.guest.test(key);
-        return stays || !this.state.directory().self().isUp()
+        MemberId self = this.member.self();
+        boolean stays = this.agreement.areMovesPaused() && !this.guest.test(key);
+        return stays || !this.member.directory().self().isUp()
                 || owners.stream().anyMatch((owner) -> owner.id().equals(self));
     }
 
     private void handOn(ChildRecord row, List<Member> others) {
-        LocalChild child = this.state.children.get(row.key());
-        Claim claim = row.claimOf(this.state.self());
+        LocalChild child = this.children.get(row.key());
+        Claim claim = row.claimOf(this.member.self());
         if (child == null || claim == null) {
             return;
         }
         Member next = others.stream().filter((member) -> row.claimOf(member.id()) == null).findFirst().orElse(null);
-        boolean standby = this.state.roles.heir(row, claim, others) != null;
+        boolean standby = this.roles.heir(row, claim, others) != null;
         if (standby ? isBack(child, claim) : next == null) {
             remain(child);
             return;
         }
         this.claims.hand(row, claim, others);
-        if (this.state.calls.isBusy(row.key())) {
+        if (this.registry.calls().isBusy(row.key())) {
             if (standby) {
-                this.passedOn.keySet().removeIf((key) -> this.state.view.row(key) == null);
-                this.passedOn.put(row.key(), new Turn(claim.epoch(), this.state.now()));
+                this.passedOn.keySet().removeIf((key) -> this.registry.view().row(key) == null);
+                this.passedOn.put(row.key(), new Turn(claim.epoch(), this.member.now()));
             }
-            this.state
+            this.member
                 .note("child " + row.key() + " cannot run here, another member tries it: " + child.current().error());
             if (next != null) {
-                this.state.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
+                this.member.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
             }
         }
     }
@@ -118,17 +137,17 @@ final class UnfitChildren {
     private boolean isBack(LocalChild child, Claim claim) {
         Turn last = this.passedOn.get(child.key());
         return last != null && last.epoch() != claim.epoch()
-                && Duration.between(last.at(), this.state.now())
+                && Duration.between(last.at(), this.member.now())
                     .dividedBy(PATIENCE)
                     .compareTo(child.policy().within()) < 0;
     }
 
     private void remain(LocalChild child) {
         child.remain();
-        this.state.work().soon(child.key());
+        this.member.work().soon(child.key());
         String error = child.current().error();
         if (child.phase() == ChildPhase.PARKED && error != null) {
-            this.state.tell(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
+            this.member.tell(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
         }
     }
 

@@ -26,8 +26,9 @@
  * them</li>
  * <li>{@link Reconciler}: compares, child by child, what should run here with what
  * does</li>
- * <li>{@link HubState}: what the parts share</li>
- * <li>{@link LocalChild}, {@link ChildPhase}: one child on this member</li>
+ * <li>{@link CoordinatorParts}: builds the parts; each takes what it needs</li>
+ * <li>{@link LocalChildren}, {@link LocalChild}, {@link ChildPhase}: the children on this
+ * member</li>
  * <li>{@link ChildScan}: finds children to look at when members have come or gone</li>
  * <li>{@link MapAnswers}: what the registry map has answered</li>
  * <li>{@link HubSettings}, {@link LeaseSettings}, {@link RecoverySettings}: what the hub
@@ -62,7 +63,7 @@
  * <p>
  * <b>Restarts</b>
  * <ul>
- * <li>{@link Restarts}: what follows the end of an incarnation.
+ * <li>{@link Restarts}: starts each incarnation, and hears of its end.
  * {@link io.processhub.restart.RestartHistory#onExit} decides, also when a child is
  * parked</li>
  * </ul>
@@ -70,8 +71,8 @@
  * <p>
  * <b>Moves</b>
  * <ul>
- * <li>{@link Migration}, {@link MoveQueue}: children that leave this member. The page of
- * {@code migration} says how many at a time</li>
+ * <li>{@link Migration}: children that leave this member. The page of {@code migration}
+ * says how many at a time</li>
  * <li>{@link Arrivals}: children that are about to come</li>
  * <li>{@link Rebalancing}: whether children move because members have come or gone</li>
  * </ul>

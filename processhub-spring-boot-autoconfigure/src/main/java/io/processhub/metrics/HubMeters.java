@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Meters of one hub on this member, each tagged with {@code hub}. Children are tagged
  * with their type, never with their id.
+ *
+ * <p>
+ * <b>A meter is added</b> in one of the {@code bind} methods. One that counts events also
+ * needs a {@code hear} method here, and a listener for that kind of event in
+ * {@link MeteredHubs}, which only hands it on. The table of all meters is in
+ * {@code docs/operations.md}, and {@code HubMetersTest} compares.
  */
 public final class HubMeters implements MeterBinder {
 

@@ -1,8 +1,5 @@
 /**
- * <b>How does a hub fare, in figures?</b> A meter is added in one of the {@code bind}
- * methods of {@link HubMeters}. One that counts events also needs a {@code hear} method
- * there, and a listener for that kind of event in {@link MeteredHubs}. The table of all
- * meters is in {@code docs/operations.md}, and {@code HubMetersTest} compares.
+ * <b>How does a hub fare, in figures?</b> {@link HubMeters} says how a meter is added.
  *
  * <p>
  * <b>Meters</b>

@@ -10,7 +10,7 @@
  * <li>{@link io.processhub.MigrationStrategy#admit}. With both of ours at most
  * {@code max-concurrent-moves} are on their way, and the next ones go when two thirds of
  * these have arrived ({@link Groups}). Children that are slow to stop do not count.</li>
- * <li>{@code MoveQueue.beginSlowly}: a target gets one child, and two more for each of
+ * <li>{@link MoveQueue#beginSlowly}: a target gets one child, and two more for each of
  * this member's that has arrived, or is not waited for any more.</li>
  * <li>None goes while partitions of Hazelcast's maps move, for five seconds at most.</li>
  * </ol>

@@ -11,7 +11,7 @@ import io.processhub.ProcessHubEvent;
  * This member, as every part of its decisions needs it: what time it is, whom it sees,
  * what it is about to send, and what it does later. Owned by the thread that decides.
  */
-public class LocalMember {
+public final class LocalMember {
 
     private static final long EPOCH_BASE = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
 
@@ -47,6 +47,20 @@ public class LocalMember {
         return this.directory;
     }
 
+    /** Whether another member has left or died. */
+    public boolean isGone(MemberId member) {
+        return this.directory.isGone(member, this.now);
+    }
+
+    /** Whether it hands its children over, to leave. */
+    public boolean isDraining() {
+        return this.directory.self().isLeaving();
+    }
+
+    public boolean isEldest() {
+        return this.directory.members().getFirst().id().equals(self());
+    }
+
     /** Children to look at again. */
     public WorkQueue work() {
         return this.work;
@@ -63,6 +77,11 @@ public class LocalMember {
     /** Time of the signals that are decided on now. */
     public Instant now() {
         return this.now;
+    }
+
+    /** The same as the time at which a row is removed; 0 would say that it is not. */
+    public long nowAsRemoval() {
+        return Math.max(1, this.now.toEpochMilli());
     }
 
     public void itIs(Instant now) {

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
@@ -16,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * Whether this member may decide and run children: it may while its lease is valid, and
  * for a short grace after, in which children wait in {@code isActive()}. Where no quorum
  * is needed, it always may.
+ *
+ * <p>
+ * <b>A member that has lost its quorum</b> says so when the grace is over, by the event
+ * {@code QuorumLost}. From then on it refuses starts and stops, stops its children, and
+ * decides nothing ({@code coordination.Reconciler}). It keeps their claims: when it has a
+ * quorum again, it starts those that nobody has taken over. The default strategy,
+ * {@code divergence}, needs no quorum.
  */
 public final class QuorumStatus {
 
@@ -117,6 +126,12 @@ public final class QuorumStatus {
             return known;
         }
         return new Quorum(this.requiredAtFirst == 0, this.member.directory().members().size(), this.requiredAtFirst);
+    }
+
+    /** What is answered for a child while the quorum is missing. */
+    public ChildError refusal(ChildKey key) {
+        Quorum quorum = published();
+        return new ChildError.NoQuorum(key, quorum.visible(), quorum.required());
     }
 
     /**

@@ -20,19 +20,14 @@
  * over that it may have confirmed.
  *
  * <p>
- * A member that has lost its quorum says so after a short grace ({@link QuorumStatus}),
- * refuses starts and stops, stops its children, and decides nothing
- * ({@code coordination.Reconciler}). It keeps their claims: when it has a quorum again,
- * it starts those that nobody has taken over.
- *
- * <p>
  * Begin with {@link QuorumProtocol}.
  *
  * <p>
  * <b>What others ask</b>
  * <ul>
  * <li>{@link QuorumProtocol}: all parts together, and who gets which message</li>
- * <li>{@link QuorumStatus}: may this member run any children?</li>
+ * <li>{@link QuorumStatus}: may this member run any children, and what does it do if
+ * not?</li>
  * <li>{@link Grants}: may it run this one, and under which epoch?</li>
  * <li>{@link Lease}, {@link Holdings}: until when, and what it covers</li>
  * <li>{@link LeaseTimes}: what follows from how long a lease lasts</li>

@@ -18,6 +18,8 @@ import io.processhub.quorum.QuorumProtocol;
  */
 public final class Registry {
 
+    private final RegistryView view;
+
     private final RegistryUpdates updates;
 
     private final MapCalls calls;
@@ -42,6 +44,7 @@ public final class Registry {
     public Registry(LocalMember member, QuorumProtocol quorum, RegistryView view,
             Predicate<Class<? extends ProcessHubEvent>> wanted, SynchronizationStrategy synchronization,
             Duration retryDelay, Duration tombstoneRetention) {
+        this.view = view;
         SynchronizationCalls strategy = new SynchronizationCalls(synchronization,
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
         this.updates = new RegistryUpdates(member, view, wanted, new MoveNotes(member));
@@ -75,6 +78,11 @@ public final class Registry {
     /** What was new to this member is passed on. */
     public void receive(Message.Rumours rumours) {
         this.publisher.passOn(this.synchronizer.learn(rumours.rows()));
+    }
+
+    /** This member's copy of all rows. */
+    public RegistryView view() {
+        return this.view;
     }
 
     /** Changes the registry. */

@@ -12,6 +12,15 @@ import io.processhub.RestartPolicy.Mode;
 /**
  * Restarts of one child on one member. Delays grow from restart to restart, and begin
  * anew once an incarnation has lived for the policy's window.
+ *
+ * <p>
+ * <b>A child is parked</b> when its {@link RestartPolicy} asks for a restart, and it has
+ * had {@code maxRestarts} of them {@code within} the policy's time. The default delays
+ * keep a child from ever reaching the default limit: unless one of them is set, it is
+ * tried again for ever. Where the policy says {@code RELOCATE},
+ * {@code coordination.UnfitChildren} first offers it to another member. A parked child
+ * keeps its claim, and calls to it fail at once. It runs again after a restart by hand,
+ * with new arguments, or on another member.
  */
 public final class RestartHistory {
 

@@ -11,18 +11,16 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
-import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.migration.ColdSwap;
-import io.processhub.partition.Divergence;
 import io.processhub.protocol.Effect;
-import io.processhub.protocol.Outbox;
+import io.processhub.protocol.LocalMember;
 import io.processhub.protocol.OwnerStrategies;
 import io.processhub.protocol.StrategyGuard;
 import io.processhub.redundancy.Singularity;
 import io.processhub.registry.RegistryView;
+import io.processhub.registry.Scoreboard;
 import io.processhub.registry.SynchronizationCalls;
-import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,16 +32,15 @@ class StrategyCallsTest {
 
     private static final ChildSpec CHILD = OneMember.spec(0);
 
-    private final Outbox outbox = new Outbox();
+    private final LocalMember member = new LocalMember(OneMember.A, 0);
 
     private StrategyCalls calls(DistributionStrategy distribution) {
-        HubSettings settings = new HubSettings("hub", distribution, new Singularity(), new ColdSwap(), new PubSub(),
-                new Divergence(), LeaseSettings.DEFAULT, RestartPolicy.DEFAULT);
-        return new StrategyCalls(settings, () -> new OwnerStrategies(distribution, settings.redundancy()), this.outbox);
+        return new StrategyCalls(this.member, new RegistryView(), new Scoreboard(this.member),
+                () -> new OwnerStrategies(distribution, new Singularity()), new ColdSwap(), Duration.ofSeconds(1));
     }
 
     private void assertReported(String what) {
-        assertThat(this.outbox.take((rows) -> List.of())).singleElement()
+        assertThat(this.member.outbox().take((rows) -> List.of())).singleElement()
             .isInstanceOfSatisfying(Effect.Report.class, (report) -> assertThat(report.what()).isEqualTo(what));
     }
 
@@ -57,11 +54,7 @@ class StrategyCallsTest {
     @ParameterizedTest
     @MethodSource("ownersThatAreNone")
     void ownersThatAreNullAreReportedAsAFailure(DistributionStrategy strategy) {
-        HubState state = new HubState(
-                new HubSettings("hub", strategy, new Singularity(), new ColdSwap(), new PubSub(), new Divergence(),
-                        LeaseSettings.DEFAULT, RestartPolicy.DEFAULT),
-                new RegistryView(), OneMember.A, (kind) -> true, 0);
-        Map<ChildKey, List<Member>> owners = calls(strategy).owners(List.of(CHILD), state.placements());
+        Map<ChildKey, List<Member>> owners = calls(strategy).owners(List.of(CHILD));
         assertThat(owners).isNull();
         assertReported("the distribution strategy failed");
     }
@@ -70,7 +63,7 @@ class StrategyCallsTest {
     void ifAMemberToTellIsNullAllAreTold() {
         List<Member> others = List.of(OneMember.A, OneMember.B);
         SynchronizationCalls calls = new SynchronizationCalls(new Telling(),
-                new StrategyGuard("synchronization", this.outbox), Duration.ofSeconds(1));
+                new StrategyGuard("synchronization", this.member.outbox()), Duration.ofSeconds(1));
         assertThat(calls.recipients(others, 1)).isEqualTo(others);
         assertReported("the synchronization strategy failed");
     }

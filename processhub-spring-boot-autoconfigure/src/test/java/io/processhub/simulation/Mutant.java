@@ -49,7 +49,7 @@ enum Mutant {
     PROMISES_FORGOTTEN(Story.VOTER_FORGETS_ELECTORATE, "AgreedVoting", Change.YES, "remembers"),
 
     /** Epochs begin again where those who knew of the last ones were lost. */
-    EPOCH_REUSED(Story.WINNERS_LOST, "HubState", Change.NO, "highestEpoch"),
+    EPOCH_REUSED(Story.WINNERS_LOST, "CoordinatorParts", Change.NO, "highestEpoch"),
 
     /** Those who stay when a voter is let go do not read what each other has granted. */
     LAST_WORDS_UNREAD(Story.GRANT_KNOWN_TO_ONE, "Electorate", Change.YES, "keepsAll"),

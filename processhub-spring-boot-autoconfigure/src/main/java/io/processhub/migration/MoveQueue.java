@@ -1,4 +1,4 @@
-package io.processhub.coordination;
+package io.processhub.migration;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,19 +12,22 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Children of this member that belong elsewhere: those that wait for their move, those on
  * their way, and those that asked for time.
  */
-final class MoveQueue {
+public final class MoveQueue {
+
+    /** Longest time that children wait for parts of the maps, which move first. */
+    public static final Duration REPARTITIONING_TIME = Duration.ofSeconds(5);
 
     /** Children that a member gets before any of them runs there. */
     private static final int FIRST = 1;
@@ -36,8 +39,7 @@ final class MoveQueue {
      * Those whose rows and states are kept together go together: it takes a few calls to
      * the maps then, and not one for each.
      */
-    private final SortedSet<ChildKey> waiting = new TreeSet<>(
-            Comparator.comparingInt(RegistryView::bucket).thenComparing(Comparator.naturalOrder()));
+    private final SortedSet<ChildKey> waiting;
 
     private final Map<ChildKey, Move> moving = new LinkedHashMap<>();
 
@@ -58,11 +60,22 @@ final class MoveQueue {
     /** Members that were waited for in vain, and have started nothing since. */
     private final Set<MemberId> silent = new HashSet<>();
 
+    /** When no part of the maps is on its way any more. */
+    private Instant calmAt = Instant.MIN;
+
+    /**
+     * None yet.
+     * @param bucket where the row of a child is kept
+     */
+    public MoveQueue(ToIntFunction<ChildKey> bucket) {
+        this.waiting = new TreeSet<>(Comparator.comparingInt(bucket).thenComparing(Comparator.naturalOrder()));
+    }
+
     private record Away(MemberId target, Instant until) {
     }
 
     /** How far a move has got. */
-    enum Step {
+    public enum Step {
 
         /** The new owner builds the bean, if it has to; the child runs. */
         PREPARING,
@@ -78,7 +91,7 @@ final class MoveQueue {
     }
 
     /** One child on its way. */
-    static final class Move {
+    public static final class Move {
 
         private final @Nullable MemberId target;
 
@@ -90,27 +103,27 @@ final class MoveQueue {
             this.target = target;
         }
 
-        @Nullable MemberId target() {
+        public @Nullable MemberId target() {
             return this.target;
         }
 
-        Step step() {
+        public Step step() {
             return this.step;
         }
 
         /** The child was told to stop. */
-        void leave(Instant now) {
+        public void leave(Instant now) {
             this.step = Step.LEAVING;
             this.since = now;
         }
 
         /** Whether the child was told to stop before a time. */
-        boolean isLeavingSince(Instant time) {
+        public boolean isLeavingSince(Instant time) {
             return this.step == Step.LEAVING && !this.since.isAfter(time);
         }
 
         /** Whether a claim is given away, or was, while the child runs on for a while. */
-        boolean isRetiring(ChildRecord row, MemberId self) {
+        public boolean isRetiring(ChildRecord row, MemberId self) {
             return this.step == Step.RETIRING && !row.isRemoved()
                     && (row.claims().isEmpty() || row.claims()
                         .stream()
@@ -119,7 +132,7 @@ final class MoveQueue {
         }
 
         /** The child runs on while the new owner gets the claim. */
-        void retire() {
+        public void retire() {
             this.step = Step.RETIRING;
         }
 
@@ -129,7 +142,7 @@ final class MoveQueue {
      * A child that runs here belongs elsewhere.
      * @param target where it should go, null if nobody takes it
      */
-    void want(ChildKey key, @Nullable MemberId target, Instant now) {
+    public void want(ChildKey key, @Nullable MemberId target, Instant now) {
         if (target == null) {
             this.targets.remove(key);
         }
@@ -147,7 +160,7 @@ final class MoveQueue {
     }
 
     /** The child has left, or stays after all. */
-    void end(ChildKey key) {
+    public void end(ChildKey key) {
         cancel(key);
         this.targets.remove(key);
         this.deferredSince.remove(key);
@@ -155,29 +168,29 @@ final class MoveQueue {
     }
 
     /** The child was given to a member; it counts as moving until it runs, or so long. */
-    void gone(ChildKey key, MemberId target, Instant until) {
+    public void gone(ChildKey key, MemberId target, Instant until) {
         this.away.put(key, new Away(target, until));
     }
 
     /** A child that was given away runs. */
-    void arrived(ChildKey key) {
+    public void arrived(ChildKey key) {
         Away gone = this.away.remove(key);
         Move move = this.moving.get(key);
         count(this.arrivals, (gone != null) ? gone.target() : (move != null) ? move.target() : null);
     }
 
     /** A member did not do its part of a move in time. */
-    void missed(MemberId member) {
+    public void missed(MemberId member) {
         this.silent.add(member);
     }
 
     /** Something runs on a member. */
-    void heardOf(MemberId member) {
+    public void heardOf(MemberId member) {
         this.silent.remove(member);
     }
 
     /** Whether there is no use in waiting for a member. */
-    boolean isSilent(MemberId member) {
+    public boolean isSilent(MemberId member) {
         return this.silent.contains(member);
     }
 
@@ -185,7 +198,7 @@ final class MoveQueue {
      * Children that were given away, and do not run yet. Those that are not waited for
      * any more count as arrived, since the message that says so may have been lost.
      */
-    int away(Instant now) {
+    public int away(Instant now) {
         Map<ChildKey, MemberId> late = new HashMap<>();
         this.away.forEach((key, child) -> {
             if (!now.isBefore(child.until())) {
@@ -200,45 +213,45 @@ final class MoveQueue {
     }
 
     /** This attempt is over. */
-    void cancel(ChildKey key) {
+    public void cancel(ChildKey key) {
         this.waiting.remove(key);
         this.moving.remove(key);
     }
 
     /** This attempt is over; the next one follows later. */
-    void retryAt(ChildKey key, Instant time) {
+    public void retryAt(ChildKey key, Instant time) {
         cancel(key);
         this.notBefore.put(key, time);
     }
 
     /** The child asked for time. */
-    void defer(ChildKey key, Instant now) {
+    public void defer(ChildKey key, Instant now) {
         this.deferredSince.putIfAbsent(key, now);
     }
 
     /** Whether a child that asks for time is given some more. */
-    boolean mayAskForTime(ChildKey key, Instant now, Duration longest) {
+    public boolean mayAskForTime(ChildKey key, Instant now, Duration longest) {
         Instant since = this.deferredSince.get(key);
         return since == null || now.isBefore(since.plus(longest));
     }
 
     /** Whether a member is to prepare a child. */
-    boolean isPreparing(ChildKey key, MemberId member) {
+    public boolean isPreparing(ChildKey key, MemberId member) {
         Move move = this.moving.get(key);
         return move != null && move.step() == Step.PREPARING && member.equals(move.target());
     }
 
-    @Nullable Move find(ChildKey key) {
+    public @Nullable Move find(ChildKey key) {
         return this.moving.get(key);
     }
 
     /** Children on their way. */
-    Set<ChildKey> moving() {
+    public Set<ChildKey> moving() {
         return this.moving.keySet();
     }
 
     /** Those of them that fit a condition. */
-    Set<ChildKey> moving(BiPredicate<ChildKey, Move> condition) {
+    public Set<ChildKey> moving(BiPredicate<ChildKey, Move> condition) {
         Set<ChildKey> moving = new HashSet<>();
         this.moving.forEach((key, move) -> {
             if (condition.test(key, move)) {
@@ -248,12 +261,21 @@ final class MoveQueue {
         return moving;
     }
 
-    int waiting() {
+    /** Parts of the maps have begun to move, or have ceased. */
+    public void repartitioning(boolean on, Instant now) {
+        this.calmAt = on ? now.plus(REPARTITIONING_TIME) : now;
+    }
+
+    public boolean waitsForPartitions(Instant now) {
+        return now.isBefore(this.calmAt);
+    }
+
+    public int waiting() {
         return this.waiting.size();
     }
 
     /** The next children to move, wherever they go. */
-    List<ChildKey> begin(int count) {
+    public List<ChildKey> begin(int count) {
         return begin(this.waiting.stream().limit(count).toList());
     }
 
@@ -262,7 +284,7 @@ final class MoveQueue {
      * first, and more as they run there: what waits for its first steps runs nowhere.
      * @param slow children on their way that keep no place from others
      */
-    List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
+    public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
         if (this.waiting.isEmpty() && this.moving.isEmpty() && this.away.isEmpty()) {
             this.arrivals.clear();
             this.silent.clear();

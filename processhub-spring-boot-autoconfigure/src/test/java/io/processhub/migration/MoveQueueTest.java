@@ -1,4 +1,4 @@
-package io.processhub.coordination;
+package io.processhub.migration;
 
 import java.time.Instant;
 import java.util.List;
@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.registry.RegistryView;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +18,7 @@ class MoveQueueTest {
 
     private static final MemberId NEWCOMER = new MemberId("newcomer");
 
-    private final MoveQueue moves = new MoveQueue();
+    private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
     private void want(String prefix, int count, MemberId target) {
         IntStream.range(0, count).forEach((i) -> this.moves.want(ChildKey.of(prefix + i), target, NOW));

@@ -1,0 +1,143 @@
+package io.processhub.coordination;
+
+import java.time.Duration;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubEvent;
+import io.processhub.protocol.Agreement;
+import io.processhub.protocol.LocalMember;
+import io.processhub.protocol.OwnerStrategies;
+import io.processhub.quorum.ChildrenHere;
+import io.processhub.quorum.LeaseTimes;
+import io.processhub.quorum.QuorumProtocol;
+import io.processhub.quorum.QuorumStatus;
+import io.processhub.registry.MapCalls;
+import io.processhub.registry.Registry;
+import io.processhub.registry.RegistryView;
+import io.processhub.registry.Scoreboard;
+
+/**
+ * Builds the parts of a coordinator, and gives each the others that it needs. Only
+ * {@link HubCoordinator} knows all of them.
+ */
+final class CoordinatorParts {
+
+    final LocalMember member;
+
+    final Agreement agreement;
+
+    final Scoreboard scoreboard;
+
+    final QuorumProtocol quorum;
+
+    final Registry registry;
+
+    final LocalChildren children;
+
+    final Arrivals arrivals;
+
+    final Restarts restarts;
+
+    final LateStarts late;
+
+    final StartRequests starts;
+
+    final StartOrders orders;
+
+    final StopRequests stops;
+
+    final MoveRequests moveRequests;
+
+    final MapAnswers answers;
+
+    final Migration migration;
+
+    final Reconciler reconciler;
+
+    final ChildScan scan;
+
+    final Rebalancing rebalancing;
+
+    /**
+     * How long owners have to take what a member held that is gone, before it is freed:
+     * voters grant it to nobody while its lease may run.
+     */
+    final Duration patience;
+
+    private final Roles roles;
+
+    CoordinatorParts(HubSettings settings, LocalMember member, RegistryView view,
+            Predicate<Class<? extends ProcessHubEvent>> wanted) {
+        Duration retryDelay = settings.retryDelay();
+        LeaseTimes times = settings.lease().times();
+        this.member = member;
+        this.agreement = new Agreement(member, settings.shared(),
+                new OwnerStrategies(settings.distribution(), settings.redundancy()));
+        this.scoreboard = new Scoreboard(member);
+        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.agreement::strategies,
+                settings.migration(), retryDelay);
+        this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch, new Here());
+        this.patience = this.quorum.voting().isRequired() ? retryDelay.plus(settings.lease().patience()) : retryDelay;
+        this.registry = new Registry(member, this.quorum, view, wanted, settings.synchronization(), retryDelay,
+                settings.tombstoneRetention());
+        QuorumStatus quorums = this.quorum.quorums();
+        MapCalls calls = this.registry.calls();
+
+        this.children = new LocalChildren(member, this.registry::runsAgain);
+        this.roles = new Roles(member, this.quorum, strategies, times);
+        this.arrivals = new Arrivals(member, this.children, quorums, strategies, times);
+        this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
+                settings.restart(), retryDelay);
+        this.migration = new Migration(member, this.children, view, strategies, this.roles);
+
+        this.late = new LateStarts(member, view, calls, settings.tombstoneRetention());
+        this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.late);
+        this.orders = new StartOrders(member, this.children, calls, this.quorum, strategies, this.roles, times);
+        this.stops = new StopRequests(member, view, calls, this.quorum);
+        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.agreement);
+        this.answers = new MapAnswers(member, calls, this.registry.updateRequests(), this.orders, this.stops,
+                retryDelay);
+
+        Promotions promotions = new Promotions(member, this.children, calls, this.roles);
+        Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions);
+        UnfitChildren unfit = new UnfitChildren(member, this.children, this.registry, strategies, this.roles,
+                this.agreement, claims, this.moveRequests::isGuest);
+        RestoredChildren restored = new RestoredChildren(member, view, new TakeoverPace(settings.recovery()));
+        ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
+                promotions, this.migration, this.moveRequests, restored, retryDelay, this.patience);
+        this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
+                this.late, this.starts, this.orders, this.stops, this.moveRequests, this.migration, claims, promotions,
+                unfit, decisions);
+        this.scan = new ChildScan(member, this.children, view, strategies, this.migration::isMoving);
+        this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
+    }
+
+    /** No epoch is known to have been granted that is greater. */
+    private long highestEpoch() {
+        long[] highest = { Math.max(this.member.freshEpoch(), this.quorum.table().highestEpoch()) };
+        this.registry.view().forEach((row) -> highest[0] = Math.max(highest[0], row.epoch()));
+        return highest[0];
+    }
+
+    /** What the quorum asks of parts that are built after it. */
+    private final class Here implements ChildrenHere {
+
+        @Override
+        public boolean needs(ChildKey key) {
+            LocalChild child = CoordinatorParts.this.children.get(key);
+            return child != null && CoordinatorParts.this.roles.isFenced(child.role())
+                    || CoordinatorParts.this.registry.calls().isBusy(key);
+        }
+
+        @Override
+        public void offered(ChildKey key) {
+            LocalChild child = CoordinatorParts.this.children.get(key);
+            if (child != null) {
+                child.offer();
+            }
+        }
+
+    }
+
+}
