@@ -152,7 +152,8 @@ class ReleasedTest {
      */
     private static String essence(String line) {
         String[] parts = line.replaceAll(MODIFIERS, "").replaceAll(";$", "").replace(", ", ",").split(" :: ");
-        return parts[0] + " " + parts[1].replaceFirst("[\\w.$]+\\.([\\w$]+)(\\(|$)", "$1$2");
+        String name = "[\\w.$]+\\.([\\w$]+" + (parts[1].contains("(") ? "\\()" : ")$");
+        return parts[0] + " " + parts[1].replaceFirst(name, "$1");
     }
 
     private static List<String> settings() throws IOException {
