@@ -14,6 +14,7 @@ import io.processhub.Json;
 import io.processhub.Member;
 import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,11 @@ class DeploymentTest {
     private final Map<ChildKey, String> places = new HashMap<>();
 
     private final Map<ChildKey, Integer> moves = new HashMap<>();
+
+    @BeforeEach
+    void membersWaitForTheirApplications() {
+        this.simulation.setup().awaitApplications();
+    }
 
     private void pass(Duration duration) {
         for (Duration passed = Duration.ZERO; passed.compareTo(duration) < 0; passed = passed.plus(STEP)) {
@@ -51,7 +57,6 @@ class DeploymentTest {
     }
 
     private SimNode up(SimNode node) {
-        node.cordon(true);
         pass(Duration.ofSeconds(2));
         node.cordon(false);
         pass(Duration.ofSeconds(20));

@@ -33,6 +33,8 @@ final class Setup {
 
     private final PartitionToleranceStrategy tolerance;
 
+    private boolean awaitsApplications;
+
     private boolean differing;
 
     private Member.Application application = Member.Application.UNKNOWN;
@@ -203,6 +205,17 @@ final class Setup {
     /** As many make a quorum whenever that is fixed. */
     int leastMembers() {
         return this.tolerance.quorum(1);
+    }
+
+    /**
+     * Members say with their first word that they take no children yet, as real ones do.
+     */
+    void awaitApplications() {
+        this.awaitsApplications = true;
+    }
+
+    boolean awaitsApplications() {
+        return this.awaitsApplications;
     }
 
 }

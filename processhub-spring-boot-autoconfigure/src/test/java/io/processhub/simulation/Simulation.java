@@ -209,6 +209,9 @@ final class Simulation {
                 : moods.duringStart(() -> new SimNode(this, side, name, place, this.setup.settings(name)));
         note("join " + node.name());
         side.nodes().add(node);
+        if (this.setup.awaitsApplications()) {
+            node.cordon(true);
+        }
         side.tell(node);
         side.announce();
         return node;
