@@ -95,9 +95,10 @@ final class Attendance {
             .filter((voter) -> !hasLeft(voter) && !isSilent(voter, FIRST))
             .toList();
         boolean first = 2 * answering.size() >= voters.size();
+        boolean sure = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
-            if (!isMissing(voter, first)) {
+            if (!(sure && hasLeft(voter)) && !isSilent(voter, first ? FIRST : SECOND)) {
                 chosen.put(voter, letIn);
             }
             else if (!this.lease.hasConfirmed(voter, letIn)) {
@@ -153,8 +154,13 @@ final class Attendance {
         return id.value().substring(0, Math.max(id.address().length(), end));
     }
 
-    private boolean isMissing(MemberId voter, boolean first) {
-        return first && hasLeft(voter) || isSilent(voter, first ? FIRST : SECOND);
+    /**
+     * Whoever is cut off misses the others one after the other. It must not take those
+     * that it has yet to miss for its side, and strike off the first.
+     */
+    private boolean hasAnsweredSinceDeparture(MemberId voter) {
+        return voter.equals(this.member.self())
+                || this.lease.heard(voter).isAfter(this.member.directory().lastDeparture());
     }
 
     /** The cluster has removed it: its connections are closed. */

@@ -101,18 +101,28 @@ class ArbiterSimulationTest {
     /** Their connections were closed, so everyone knows at once. */
     @Test
     void theSideWithMoreMembersGoesOn() {
-        Seeds.play(40, (seed) -> {
-            int moment = Math.floorMod(seed, 40);
-            Stage stage = new Stage(seed, ARBITER);
-            stage.pass(11 * moment);
-            SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
-            stage.simulation().sides().split(List.of(one), 1, 2);
-            stage.pass(3000);
-            assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
-                .filteredOn((node) -> node.quorum().held())
-                .hasSize(2)
-                .doesNotContain(one);
-        });
+        Seeds.play(40, ArbiterSimulationTest::splitOneFromTwo);
+    }
+
+    /**
+     * In this life the single member misses one of the others before anybody misses it.
+     */
+    @Test
+    void alsoIfTheSmallerSideNoticesTheCutFirst() {
+        splitOneFromTwo(1766000056);
+    }
+
+    private static void splitOneFromTwo(long seed) {
+        int moment = Math.floorMod(seed, 40);
+        Stage stage = new Stage(seed, ARBITER);
+        stage.pass(11 * moment);
+        SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
+        stage.simulation().sides().split(List.of(one), 1, 2);
+        stage.pass(3000);
+        assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
+            .filteredOn((node) -> node.quorum().held())
+            .hasSize(2)
+            .doesNotContain(one);
     }
 
     /** It is on the list, and has yet to read what they have granted. */
