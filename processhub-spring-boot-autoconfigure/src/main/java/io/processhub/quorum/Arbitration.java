@@ -96,6 +96,11 @@ final class Arbitration implements Chair {
         return this.trouble;
     }
 
+    /** Whether a voter has left; it is struck off as soon as the others have answered. */
+    boolean hasLostVoter() {
+        return this.voting.isEstablished() && this.attendance.hasLostVoter();
+    }
+
     @Override
     public void look() {
         this.attendance.look();

@@ -105,7 +105,7 @@ final class Attendance {
                 this.notBefore.put(voter, this.member.now().plus(this.times.duration().multipliedBy(PROBATION)));
             }
         });
-        if (chosen.keySet().containsAll(voters.keySet()) && isChair(answering)) {
+        if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && isChair(answering)) {
             newcomers(present).forEach((newcomer) -> chosen.put(newcomer, next));
             dismiss(chosen);
         }
@@ -161,6 +161,12 @@ final class Attendance {
     private boolean hasAnsweredSinceDeparture(MemberId voter) {
         return voter.equals(this.member.self())
                 || this.lease.heard(voter).isAfter(this.member.directory().lastDeparture());
+    }
+
+    /** Whether a voter has left, and is yet to be struck off. */
+    boolean hasLostVoter() {
+        Electorate present = this.voting.electorate();
+        return present != null && voters(present).keySet().stream().anyMatch(this::hasLeft);
     }
 
     /** The cluster has removed it: its connections are closed. */

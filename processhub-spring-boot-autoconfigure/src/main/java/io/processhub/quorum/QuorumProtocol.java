@@ -127,6 +127,9 @@ public final class QuorumProtocol {
             case VotingMessage.LeaseAnswer answer -> {
                 this.chair.heardOf(answer.stand().promised());
                 this.lease.receive(answer);
+                if (this.chair instanceof Arbitration arbitration && arbitration.hasLostVoter()) {
+                    arbitration.look();
+                }
             }
             case VotingMessage.GrantRequest request -> this.voter.receive(request);
             case VotingMessage.GrantAnswer answer -> this.grants.receive(answer);
@@ -186,6 +189,9 @@ public final class QuorumProtocol {
         }
         if (this.chair instanceof Arbitration arbitration) {
             arbitration.look();
+            if (arbitration.hasLostVoter()) {
+                this.lease.askSoon();
+            }
         }
     }
 

@@ -101,28 +101,49 @@ class ArbiterSimulationTest {
     /** Their connections were closed, so everyone knows at once. */
     @Test
     void theSideWithMoreMembersGoesOn() {
-        Seeds.play(40, ArbiterSimulationTest::splitOneFromTwo);
+        Seeds.play(40, (seed) -> {
+            int moment = Math.floorMod(seed, 40);
+            Stage stage = new Stage(seed, ARBITER);
+            stage.pass(11 * moment);
+            SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
+            stage.simulation().sides().split(List.of(one), 1, 2);
+            stage.pass(3000);
+            assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
+                .filteredOn((node) -> node.quorum().held())
+                .hasSize(2)
+                .doesNotContain(one);
+        });
     }
 
-    /**
-     * In this life the single member misses one of the others before anybody misses it.
-     */
     @Test
-    void alsoIfTheSmallerSideNoticesTheCutFirst() {
-        splitOneFromTwo(1766000056);
+    void alsoIfTheSingleOneMissesTheOthersInTurnBeforeAnybodyMissesIt() {
+        Seeds.play(25, (seed) -> {
+            Stage stage = new Stage(seed, ARBITER);
+            stage.pass(11 * Math.floorMod(seed, 25));
+            stage.simulation().sides().split(List.of(stage.c()), 9000, 9100);
+            stage.c().side().remove(stage.a());
+            stage.pass(150);
+            stage.c().side().remove(stage.b());
+            stage.pass(150);
+            stage.a().side().remove(stage.c());
+            stage.pass(3000);
+            assertThat(List.of(stage.a(), stage.b(), stage.c())).filteredOn((node) -> node.quorum().held())
+                .containsExactly(stage.a(), stage.b());
+        });
     }
 
-    private static void splitOneFromTwo(long seed) {
-        int moment = Math.floorMod(seed, 40);
-        Stage stage = new Stage(seed, ARBITER);
-        stage.pass(11 * moment);
-        SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
-        stage.simulation().sides().split(List.of(one), 1, 2);
-        stage.pass(3000);
-        assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
-            .filteredOn((node) -> node.quorum().held())
-            .hasSize(2)
-            .doesNotContain(one);
+    /** 100 ms for the news, and 40 each for a round of the lease and for the arbiter. */
+    @Test
+    void oneOfThreeThatIsKilledIsStruckOffAtOnce() {
+        Seeds.play(25, (seed) -> {
+            Stage stage = new Stage(seed, ARBITER);
+            stage.pass(11 * Math.floorMod(seed, 25));
+            stage.simulation().kill(stage.c());
+            assertThat(stage.passUntil(250,
+                    () -> stage.a().quorum().required() == 2 || stage.b().quorum().required() == 2))
+                .as("struck off within 250 ms")
+                .isTrue();
+        });
     }
 
     /** It is on the list, and has yet to read what they have granted. */
