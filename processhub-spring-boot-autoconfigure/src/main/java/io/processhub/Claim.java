@@ -18,7 +18,10 @@ public record Claim(MemberId member, long epoch, Role role, State state, int inc
     /** How a replica fares. */
     public enum State {
 
-        /** Slow to start: its bean is not ready a second after the claim was given. */
+        /**
+         * Slow to start: its bean is not ready one to two seconds after the claim was
+         * given.
+         */
         STARTING,
 
         /** Runs, or was given its claim a moment ago and is being built. */

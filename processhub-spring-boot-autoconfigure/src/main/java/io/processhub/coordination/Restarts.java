@@ -23,9 +23,9 @@ import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the incarnations of this member's children: starts the first one, and the next
- * when a policy, new arguments or somebody's wish call for it, and tells of children that
- * are parked.
+ * Follows the incarnations of this member's children: starts the first one, ends one that
+ * new arguments or somebody's wish have outdated, restarts children when their policies
+ * say so, and tells of those that are parked.
  */
 final class Restarts {
 

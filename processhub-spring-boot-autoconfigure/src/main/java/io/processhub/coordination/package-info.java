@@ -63,9 +63,9 @@
  * <p>
  * <b>Restarts</b>
  * <ul>
- * <li>{@link Restarts}: starts each incarnation, and hears of its end.
- * {@link io.processhub.restart.RestartHistory#onExit} decides, also when a child is
- * parked</li>
+ * <li>{@link Restarts}: the first start of a child here, and what follows the end of an
+ * incarnation. {@link io.processhub.restart.RestartHistory#onExit} decides, also when a
+ * child is parked</li>
  * </ul>
  *
  * <p>

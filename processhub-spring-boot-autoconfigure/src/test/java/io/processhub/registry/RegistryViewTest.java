@@ -293,7 +293,9 @@ class RegistryViewTest {
             Map<Long, Long> revisions = new TreeMap<>();
             for (int i = 0; i < 15; i++) {
                 ChildRecord next = random.dailyCommand(key, row).apply(row);
-                if (next != null && revisions.merge(next.startId(), next.revision(), Math::max) > next.revision()) {
+                boolean isNew = row == null || row.isRemoved() || next == null || next.startId() != row.startId();
+                if (next != null && revisions.merge(next.startId(), next.revision(), Math::max) > next.revision()
+                        && isNew) {
                     // a start whose id was drawn twice would inherit the changed spec of
                     // the first one
                     continue;
