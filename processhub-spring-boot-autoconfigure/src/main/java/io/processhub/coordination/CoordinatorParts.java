@@ -23,8 +23,6 @@ import io.processhub.registry.Scoreboard;
  */
 final class CoordinatorParts {
 
-    final LocalMember member;
-
     final Agreement agreement;
 
     final Scoreboard scoreboard;
@@ -65,6 +63,8 @@ final class CoordinatorParts {
      */
     final Duration patience;
 
+    private final LocalMember member;
+
     private final Roles roles;
 
     CoordinatorParts(HubSettings settings, LocalMember member, RegistryView view,
@@ -77,7 +77,8 @@ final class CoordinatorParts {
         this.scoreboard = new Scoreboard(member);
         StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.agreement::strategies,
                 settings.migration(), retryDelay);
-        this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch, new Here());
+        this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch,
+                new GrantedChildren());
         this.patience = this.quorum.voting().isRequired() ? retryDelay.plus(settings.lease().patience()) : retryDelay;
         this.registry = new Registry(member, this.quorum, view, wanted, settings.synchronization(), retryDelay,
                 settings.tombstoneRetention());
@@ -121,7 +122,7 @@ final class CoordinatorParts {
     }
 
     /** What the quorum asks of parts that are built after it. */
-    private final class Here implements ChildrenHere {
+    private final class GrantedChildren implements ChildrenHere {
 
         @Override
         public boolean needs(ChildKey key) {

@@ -193,7 +193,7 @@ final class Reconciler {
             return;
         }
         if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)) {
-            this.restarts.renew(child);
+            this.restarts.endOutdated(child);
         }
         else if (child.phase() == ChildPhase.COMPLETED) {
             this.registry.calls()

@@ -201,7 +201,7 @@ final class Restarts {
     }
 
     /** The child goes on with new arguments, and its state, when it has ended. */
-    void renew(LocalChild child) {
+    void endOutdated(LocalChild child) {
         if (child.isWilling() && this.roles.handsOver(child.role())) {
             this.children.freeze(child, true);
         }
@@ -227,8 +227,8 @@ final class Restarts {
      * again; else the answer of the map tells who has it.
      */
     void superseded(Signal.ClaimSuperseded superseded) {
-        LocalChild child = this.children.get(superseded.key());
-        if (child != null && child.is(superseded.epoch(), superseded.incarnation())) {
+        LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
+        if (child != null) {
             child.superseded(superseded.by());
             if (child.isToRun()) {
                 this.children.stop(child);
@@ -242,8 +242,8 @@ final class Restarts {
      * again. If the child still belongs here, another incarnation takes its place.
      */
     void fenced(Signal.ChildFenced fenced) {
-        LocalChild child = this.children.get(fenced.key());
-        if (child != null && child.is(fenced.epoch(), fenced.incarnation()) && child.isToRun()) {
+        LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());
+        if (child != null && child.isToRun()) {
             this.children.stop(child);
         }
     }

@@ -119,7 +119,7 @@ final class Arbitration implements Chair {
         else if (inside && present != null) {
             preside(present);
         }
-        else if (!this.member.directory().self().isLeaving()) {
+        else if (!this.member.isDraining()) {
             standOutside();
         }
     }

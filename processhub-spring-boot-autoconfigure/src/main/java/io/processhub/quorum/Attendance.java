@@ -95,10 +95,10 @@ final class Attendance {
             .filter((voter) -> !hasLeft(voter) && !isSilent(voter, FIRST))
             .toList();
         boolean first = 2 * answering.size() >= voters.size();
-        boolean sure = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
+        boolean confirmed = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
-            if (!(sure && hasLeft(voter)) && !isSilent(voter, first ? FIRST : SECOND)) {
+            if (!(confirmed && hasLeft(voter)) && !isSilent(voter, first ? FIRST : SECOND)) {
                 chosen.put(voter, letIn);
             }
             else if (!this.lease.hasConfirmed(voter, letIn)) {
@@ -166,7 +166,7 @@ final class Attendance {
     /** Whether a voter has left, and is yet to be struck off. */
     boolean hasLostVoter() {
         Electorate present = this.voting.electorate();
-        return present != null && voters(present).keySet().stream().anyMatch(this::hasLeft);
+        return present != null && !this.member.directory().goneOf(voters(present).keySet()).isEmpty();
     }
 
     /** The cluster has removed it: its connections are closed. */
@@ -197,7 +197,7 @@ final class Attendance {
     }
 
     private boolean isLeaving(MemberId voter) {
-        return voter.equals(this.member.self()) ? this.member.directory().self().isLeaving()
+        return voter.equals(this.member.self()) ? this.member.isDraining()
                 : this.member.directory().hasLeft(voter.address());
     }
 

@@ -59,7 +59,7 @@ final class PartialPartition {
         this.settled |= !missing;
         this.heldSince = missing ? Instant.MAX : earlier(this.heldSince);
         this.missingSince = (missing && areEnough()) ? earlier(this.missingSince) : Instant.MAX;
-        boolean stays = !this.member.directory().self().isLeaving();
+        boolean stays = !this.member.isDraining();
         if (stays && isOver(this.missingSince, this.settled ? PATIENCE : PATIENCE_AT_FIRST)) {
             this.missingSince = this.member.now();
             this.member.send(this.member.directory().eldestNode(),

@@ -148,7 +148,7 @@ public final class QuorumStatus {
         }
         this.lastSeen = this.member.now();
         this.lease.endLimited();
-        boolean leaves = this.member.directory().self().isLeaving();
+        boolean leaves = this.member.isDraining();
         this.leavingSince = (leaves && this.leavingSince == Instant.MAX) ? this.member.now() : this.leavingSince;
         boolean before = this.held;
         this.missingSince = (before || this.missingSince == Instant.MAX) ? this.member.now() : this.missingSince;

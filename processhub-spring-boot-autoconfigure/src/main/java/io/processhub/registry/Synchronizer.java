@@ -110,7 +110,7 @@ public final class Synchronizer {
 
     /** The eldest looks after the parts of the map on nodes that do not run the hub. */
     private Set<String> leftToThis() {
-        boolean eldest = this.member.directory().members().getFirst().id().equals(this.member.self());
+        boolean eldest = this.member.isEldest();
         return eldest ? this.member.directory().memberless(this.member.now()) : Set.of();
     }
 

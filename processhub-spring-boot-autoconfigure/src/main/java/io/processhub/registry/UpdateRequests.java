@@ -13,7 +13,6 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
-import io.processhub.Quorum;
 import io.processhub.UpdateResult;
 import io.processhub.protocol.Effect;
 import io.processhub.protocol.LocalMember;
@@ -90,10 +89,7 @@ public final class UpdateRequests {
     public void begin(Signal.Update call) {
         Pending begun = new Pending(call);
         if (this.quorum.isMissing()) {
-            Quorum known = this.quorum.published();
-            call.specs()
-                .forEach((spec) -> begun.end(spec.key(),
-                        new ChildError.NoQuorum(spec.key(), known.visible(), known.required())));
+            call.specs().forEach((spec) -> begun.end(spec.key(), this.quorum.refusal(spec.key())));
         }
         if (begun.open == 0) {
             complete(begun);
