@@ -28,6 +28,11 @@ abstract class ArbiterContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
+    /** Where time is not the question: a write waits for a disk that others use, too. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final String hub = UUID.randomUUID().toString();
+
     private DataSource database;
 
     private JdbcArbiter one;
@@ -42,9 +47,8 @@ abstract class ArbiterContract {
         assertThat(TABLES.isArbiterMissingFrom(this.database)).isIn(true, false);
         TABLES.createForArbiter(this.database);
         assertThat(TABLES.isArbiterMissingFrom(this.database)).isFalse();
-        String hub = UUID.randomUUID().toString();
-        this.one = new JdbcArbiter(this.database, TABLES, hub, Duration.ofMillis(500));
-        this.other = new JdbcArbiter(this.database, TABLES, hub, Duration.ofMillis(500));
+        this.one = new JdbcArbiter(this.database, TABLES, this.hub, PATIENCE);
+        this.other = new JdbcArbiter(this.database, TABLES, this.hub, PATIENCE);
     }
 
     private static Electorate electorate(long number, String... voters) {
@@ -96,16 +100,18 @@ abstract class ArbiterContract {
     @Test
     void aDatabaseThatHangsIsGivenUpInTime() throws Exception {
         ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
+        JdbcArbiter hasty = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(500));
+        assertThat(ask(hasty, READ)).isNotNull();
         try (Connection busy = this.database.getConnection()) {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.rulings() + " set seen = 0");
-            assertThatException().isThrownBy(() -> ask(this.one, 1, electorate(2, "b"), Duration.ZERO))
+            assertThatException().isThrownBy(() -> ask(hasty, 1, electorate(2, "b"), Duration.ZERO))
                 .withMessageContaining("no answer within 500 ms");
             busy.rollback();
         }
-        assertThat(ask(this.one, READ)).isNotNull();
-        this.one.release();
-        assertThat(ask(this.one, READ)).isNotNull();
+        assertThat(ask(hasty, READ)).isNotNull();
+        hasty.release();
+        assertThat(ask(hasty, READ)).isNotNull();
     }
 
 }
