@@ -28,7 +28,7 @@ abstract class ArbiterContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
-    /** Where time is not the question: a write waits for a disk that others use, too. */
+    /** Where time is not the question: on a busy machine even a connection takes long. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final String hub = UUID.randomUUID().toString();
