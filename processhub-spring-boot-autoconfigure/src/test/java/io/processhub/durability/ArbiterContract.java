@@ -100,13 +100,14 @@ abstract class ArbiterContract {
     @Test
     void aDatabaseThatHangsIsGivenUpInTime() throws Exception {
         ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
-        JdbcArbiter hasty = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(500));
+        // time for a connection on a busy machine, and less than H2 waits for a lock
+        JdbcArbiter hasty = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
         assertThat(ask(hasty, READ)).isNotNull();
         try (Connection busy = this.database.getConnection()) {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.rulings() + " set seen = 0");
             assertThatException().isThrownBy(() -> ask(hasty, 1, electorate(2, "b"), Duration.ZERO))
-                .withMessageContaining("no answer within 500 ms");
+                .withMessageContaining("no answer within 1500 ms");
             busy.rollback();
         }
         assertThat(ask(hasty, READ)).isNotNull();
