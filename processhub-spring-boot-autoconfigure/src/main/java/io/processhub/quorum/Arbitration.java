@@ -96,7 +96,7 @@ final class Arbitration implements Chair {
         return this.trouble;
     }
 
-    /** Whether a voter has left; it is struck off as soon as the others have answered. */
+    /** Whether a voter is lost; it is struck off as soon as the others have answered. */
     boolean hasLostVoter() {
         return this.voting.isEstablished() && this.attendance.hasLostVoter();
     }

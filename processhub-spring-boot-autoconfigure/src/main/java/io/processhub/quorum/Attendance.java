@@ -33,6 +33,13 @@ final class Attendance {
 
     private static final int SECOND = 90;
 
+    /**
+     * Percentage of a lease within which a voter on this side has answered: more than the
+     * time between two confirmations, and less than what is left of {@link #FIRST}. Links
+     * do not fall silent at one moment, so some of the other side are heard once more.
+     */
+    private static final int LATELY = 35;
+
     /** Leases for which a member waits that was let in and has confirmed nothing. */
     private static final int PROBATION = 10;
 
@@ -94,7 +101,7 @@ final class Attendance {
             .stream()
             .filter((voter) -> !hasLeft(voter) && !isSilent(voter, FIRST))
             .toList();
-        boolean first = 2 * answering.size() >= voters.size();
+        boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, LATELY)).count() >= voters.size();
         boolean confirmed = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
@@ -163,10 +170,11 @@ final class Attendance {
                 || this.lease.heard(voter).isAfter(this.member.directory().lastDeparture());
     }
 
-    /** Whether a voter has left, and is yet to be struck off. */
+    /** Whether a voter has left or is silent, and is yet to be struck off. */
     boolean hasLostVoter() {
         Electorate present = this.voting.electorate();
-        return present != null && !this.member.directory().goneOf(voters(present).keySet()).isEmpty();
+        return present != null
+                && voters(present).keySet().stream().anyMatch((voter) -> hasLeft(voter) || isSilent(voter, FIRST));
     }
 
     /** The cluster has removed it: its connections are closed. */
@@ -179,8 +187,21 @@ final class Attendance {
     }
 
     private Instant missedAt(MemberId voter, int percent) {
-        Instant heard = later(this.lease.heard(voter), later(this.awakeSince, this.voting.adoptedAt()));
+        Instant heard = later(this.lease.heard(voter), this.awakeSince);
+        // After a ruling the smaller side waits anew. The larger one must not: its lease
+        // would end before it has struck off the rest.
+        if (percent == SECOND || !hasVotedWithThis(voter)) {
+            heard = later(heard, this.voting.adoptedAt());
+        }
         return heard.plus(this.times.percent(percent));
+    }
+
+    /** Whether a voter has confirmed something since both it and this member vote. */
+    private boolean hasVotedWithThis(MemberId voter) {
+        Electorate present = this.voting.electorate();
+        return present != null && Stream.of(voter, this.member.self())
+            .map(present::admission)
+            .allMatch((letIn) -> letIn != null && this.lease.hasConfirmed(voter, letIn));
     }
 
     private static Instant later(Instant one, Instant other) {
@@ -201,9 +222,12 @@ final class Attendance {
                 : this.member.directory().hasLeft(voter.address());
     }
 
-    /** Members that have asked for a lease lately, so that they are surely here. */
+    /**
+     * Members that have asked for a lease lately, so that they are surely here. Since the
+     * last ruling, too: it may have struck off one that was heard here a moment longer.
+     */
     private List<MemberId> newcomers(Electorate present) {
-        Instant since = this.member.now().minus(this.times.percent(50));
+        Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());
         this.notBefore.values().removeIf((end) -> !end.isAfter(this.member.now()));
         return this.member.directory()
             .staying()

@@ -2,7 +2,12 @@ package io.processhub.simulation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.Seeds;
@@ -129,6 +134,34 @@ class ArbiterSimulationTest {
             stage.pass(3000);
             assertThat(List.of(stage.a(), stage.b(), stage.c())).filteredOn((node) -> node.quorum().held())
                 .containsExactly(stage.a(), stage.b());
+        });
+    }
+
+    /**
+     * Nothing says that the links are gone, and they do not go at the same moment: each
+     * side has heard some of the other one a confirmation longer.
+     */
+    @Test
+    void threeOfFiveKeepTheirLeasesWhenTheLinksToTheOthersFallSilentInTurn() {
+        Seeds.play(30, (seed) -> {
+            Stage stage = new Stage(seed, ARBITER);
+            List<SimNode> two = List.of(stage.a(), stage.b());
+            List<SimNode> three = List.of(stage.c(), stage.join(), stage.join());
+            Random random = new Random(seed);
+            stage.pass(random.nextInt(250));
+            Set<Set<String>> silent = new HashSet<>();
+            stage.lose((from, way) -> silent.contains(new HashSet<>(List.of(from.address(), way.to()))));
+            List<Set<String>> links = new ArrayList<>();
+            two.forEach((one) -> three.forEach((other) -> links.add(Set.of(one.address(), other.address()))));
+            Collections.shuffle(links, random);
+            for (Set<String> link : links) {
+                silent.add(link);
+                stage.pass(random.nextInt(30));
+            }
+            assertThat(stage.passUntil(3000, () -> three.stream().anyMatch((node) -> !node.quorum().held())))
+                .as("one of the three lost its quorum")
+                .isFalse();
+            assertThat(two).noneMatch((node) -> node.quorum().held());
         });
     }
 
