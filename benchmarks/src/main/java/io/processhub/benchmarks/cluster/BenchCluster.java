@@ -28,15 +28,18 @@ final class BenchCluster implements AutoCloseable {
 
     private final Subject subject;
 
+    private final Turns turns;
+
     private final String name;
 
     private final int port = FreePorts.first(20);
 
     private final List<MemberProcess> launched = new ArrayList<>();
 
-    BenchCluster(Settings settings, Subject subject) {
+    BenchCluster(Settings settings, Subject subject, Turns turns) {
         this.settings = settings;
         this.subject = subject;
+        this.turns = turns;
         this.name = "bench-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet();
     }
 
@@ -72,6 +75,27 @@ final class BenchCluster implements AutoCloseable {
                 this.settings.logs().resolve(this.name + "-" + number + ".log"));
         this.launched.add(member);
         return member;
+    }
+
+    /**
+     * Measures in its turn. Compilers go on after a step, and must not take their time
+     * from that of the next cluster.
+     */
+    void inTurn(Turns.Step step) {
+        if (!this.turns.areShared()) {
+            this.turns.take(step);
+            return;
+        }
+        awaitIdle();
+        this.turns.take(() -> {
+            step.run();
+            awaitIdle();
+        });
+    }
+
+    /** For steps that are short and many, and leave nothing to compile. */
+    Turns turns() {
+        return this.turns;
     }
 
     /** Until the members see each other, and may run children. */

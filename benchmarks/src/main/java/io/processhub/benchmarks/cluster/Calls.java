@@ -1,18 +1,24 @@
 package io.processhub.benchmarks.cluster;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+
+import io.processhub.benchmarks.report.Figure;
 
 /** Calls to children, and what a cluster costs without any. */
 final class Calls {
 
-    private static final long MILLIS = 1000;
+    /** Of each figure, so that clusters that take turns meet the same machine. */
+    private static final int SLICES = 15;
+
+    private static final long SLICE_MILLIS = 200;
 
     /**
      * Calls are made that long before any is measured: compilers have to see thousands.
      */
-    private static final long WARM_UP_MILLIS = 5000;
+    private static final long WARM_UP_MILLIS = 10_000;
 
     private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -33,16 +39,31 @@ final class Calls {
 
     void measure() {
         for (String where : List.of("remote", "local")) {
-            this.cluster.first().ask("ask " + where + " " + this.samples.children() + " 64 " + WARM_UP_MILLIS);
-            for (int callers : List.of(1, 64)) {
-                String[] answer = this.cluster.first()
-                    .ask("ask " + where + " " + this.samples.children() + " " + callers + " " + MILLIS)
-                    .split(" ");
-                String what = "ask " + where + ", " + callers + ((callers == 1) ? " caller" : " callers");
-                this.samples.add(what, "/s", Double.parseDouble(answer[0]));
-                this.samples.add(what + ", p50", "µs", Double.parseDouble(answer[1]) / 1000);
-            }
+            this.cluster.inTurn(() -> call(where, 64, WARM_UP_MILLIS));
+            measure(where, 1);
+            measure(where, 64);
         }
+    }
+
+    private void measure(String where, int callers) {
+        List<Slice> slices = new ArrayList<>();
+        for (int i = 0; i < SLICES; i++) {
+            this.cluster.turns().take(() -> slices.add(call(where, callers, SLICE_MILLIS)));
+        }
+        String what = "ask " + where + ", " + callers + ((callers == 1) ? " caller" : " callers");
+        this.samples.add(what, "/s", slices.stream().mapToDouble(Slice::perSecond).average().orElseThrow());
+        this.samples.add(what + ", p50", "µs",
+                Figure.quantile(slices.stream().mapToDouble(Slice::medianNanos).toArray(), 0.5) / 1000);
+    }
+
+    private record Slice(double perSecond, double medianNanos) {
+    }
+
+    private Slice call(String where, int callers, long millis) {
+        String[] answer = this.cluster.first()
+            .ask("ask " + where + " " + this.samples.children() + " " + callers + " " + millis)
+            .split(" ");
+        return new Slice(Double.parseDouble(answer[0]), Double.parseDouble(answer[1]));
     }
 
     /**

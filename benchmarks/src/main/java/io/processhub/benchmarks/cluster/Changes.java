@@ -39,10 +39,10 @@ final class Changes {
      * comes in its place.
      */
     void kills(int index) throws IOException {
-        kill(index, "first");
+        this.cluster.inTurn(() -> kill(index, "first"));
         this.cluster.add(1);
         this.cluster.awaitSettled(this.samples.children());
-        kill(fullest(), "later");
+        this.cluster.inTurn(() -> kill(fullest(), "later"));
         this.cluster.add(1);
     }
 
@@ -85,9 +85,14 @@ final class Changes {
     }
 
     /** Lets a fourth member join, and leave in order. */
-    void joinAndLeave() throws IOException {
+    void joinAndLeave() {
+        this.cluster.awaitSettled(this.samples.children());
+        this.cluster.inTurn(this::join);
+        this.cluster.inTurn(() -> leave(this.cluster.members().getLast()));
+    }
+
+    private void join() throws IOException {
         int children = this.samples.children();
-        this.cluster.awaitSettled(children);
         long launched = MemberProcess.now();
         MemberProcess newcomer = this.cluster.launch();
         this.cluster.members().add(newcomer);
@@ -107,7 +112,6 @@ final class Changes {
         this.samples.add("join of a fourth: moved, but not to it", "% of the children",
                 100.0 * begunElsewhere(newcomer, joined) / children);
         this.samples.millis("join of a fourth: pause of a child", pauses);
-        leave(newcomer);
     }
 
     /** Some peers look for a better place only now and then, some never. */

@@ -4,15 +4,22 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 
 import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
 
 /**
  * Measures clusters of three JVMs and a fourth. Runs of different subjects alternate,
- * forwards and backwards, so that whatever else the machine does meets all of them.
+ * forwards and backwards, so that whatever else the machine does meets all of them. A
+ * subject and its earlier commits live at the same time, and take {@link Turns}.
  */
 public final class ClusterBenchmark {
 
@@ -34,29 +41,43 @@ public final class ClusterBenchmark {
                 options.number("warmups"), options.number("per-call"));
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
-                List<String> names = options.list("strategies");
-                for (String name : (run % 2 == 0) ? names : names.reversed()) {
+                List<List<String>> groups = withTheirCommits(options.list("strategies"));
+                for (List<String> group : (run % 2 == 0) ? groups : groups.reversed()) {
+                    List<String> names = new ArrayList<>(group);
+                    Collections.rotate(names, run);
                     System.out.printf("run %d of %d: %d children, %s%n", run + 1, options.number("runs"), children,
-                            name);
+                            String.join(", ", names));
                     report.noteLoad();
-                    if (!play(new Trial(report, settings, Subject.named(name), children), run)) {
-                        report.add(Report.FAILED, name, children, "", 1);
-                    }
+                    play(names, report, settings, children, run);
                     report.write();
                 }
             }
         }
     }
 
+    private static List<List<String>> withTheirCommits(List<String> names) {
+        return List.copyOf(names.stream()
+            .collect(Collectors.groupingBy(Subject::kind, LinkedHashMap::new, Collectors.toList()))
+            .values());
+    }
+
     /** What fails ends one life, whose figures up to then stay, and not the others. */
-    private static boolean play(Trial trial, int run) throws IOException {
-        try {
-            trial.play(run);
-            return true;
-        }
-        catch (RuntimeException ex) {
-            System.out.println("FAILED: " + ex);
-            return false;
+    private static void play(List<String> names, Report report, Settings settings, int children, int run) {
+        List<Subject> subjects = names.stream().map(Subject::named).toList();
+        Iterator<Turns> all = Turns.of(names.size()).iterator();
+        try (ExecutorService lives = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
+            for (Subject subject : subjects) {
+                Turns turns = all.next();
+                lives.execute(() -> {
+                    try (turns) {
+                        new Trial(report, settings, subject, children, turns).play(run);
+                    }
+                    catch (IOException | RuntimeException ex) {
+                        System.out.println("FAILED: " + ex);
+                        report.add(Report.FAILED, subject.name(), children, "", 1);
+                    }
+                });
+            }
         }
     }
 

@@ -35,20 +35,22 @@ final class Starts {
     /** Leaves all children running. */
     void measure() {
         long heap = heap().stream().mapToLong(Long::longValue).sum();
-        start("fresh JVMs");
+        this.cluster.inTurn(() -> start("fresh JVMs"));
         perChild("heap per child, of all members", heap().stream().mapToLong(Long::longValue).sum() - heap);
         this.cluster.all("threads")
             .forEach((threads) -> this.samples.add("platform threads of a member", "", Integer.parseInt(threads)));
         if (this.cluster.subject().isHub() && this.cluster.settings().warmups() > 0) {
-            stop("fresh JVMs");
-            for (int i = 1; i < this.cluster.settings().warmups(); i++) {
-                start("warming up");
-                stop("warming up");
-            }
+            this.cluster.inTurn(() -> stop("fresh JVMs"));
+            this.cluster.inTurn(() -> {
+                for (int i = 1; i < this.cluster.settings().warmups(); i++) {
+                    start("warming up");
+                    stop("warming up");
+                }
+            });
             this.cluster.awaitIdle();
-            start("warm");
+            this.cluster.inTurn(() -> start("warm"));
             this.cluster.awaitIdle();
-            stop("warm");
+            this.cluster.inTurn(() -> stop("warm"));
             start("for what follows");
         }
     }

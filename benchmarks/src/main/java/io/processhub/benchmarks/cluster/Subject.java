@@ -41,7 +41,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
      * {@code handover}; or a peer. {@code divergence@38d1d94} is a hub of that commit.
      */
     static Subject named(String name) {
-        String kind = name.split("@", 2)[0];
+        String kind = kind(name);
         return switch (kind) {
             case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEERS);
             case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_PEERS);
@@ -57,6 +57,11 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                     "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
             default -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
         };
+    }
+
+    /** A name without its commit. */
+    static String kind(String name) {
+        return name.split("@", 2)[0];
     }
 
     private static Subject hub(String name, String child, List<String> phases, String... arguments) {

@@ -13,30 +13,23 @@ final class Termination {
 
     private static final String WHAT = "SIGTERM of one of two that have as many each: ";
 
-    private final Settings settings;
-
-    private final Subject subject;
-
     private final Samples samples;
 
-    Termination(Settings settings, Subject subject, Samples samples) {
-        this.settings = settings;
-        this.subject = subject;
+    Termination(Samples samples) {
         this.samples = samples;
     }
 
-    void measure() throws IOException {
+    /** With a cluster that has no members yet. */
+    void measure(BenchCluster cluster) throws IOException {
         int children = 2 * this.samples.children();
-        try (BenchCluster cluster = new BenchCluster(this.settings, this.subject)) {
-            cluster.add(2);
-            new Starts(cluster, new Samples(this.samples.report(), this.samples.subject(), children))
-                .start("for what follows");
-            for (int i = 0; i < GUESTS; i++) {
-                entertain(cluster, children);
-            }
-            cluster.awaitIdle();
-            terminate(cluster, children);
+        cluster.add(2);
+        new Starts(cluster, new Samples(this.samples.report(), this.samples.subject(), children))
+            .start("for what follows");
+        for (int i = 0; i < GUESTS; i++) {
+            entertain(cluster, children);
         }
+        cluster.awaitIdle();
+        terminate(cluster, children);
     }
 
     private static void entertain(BenchCluster cluster, int children) throws IOException {

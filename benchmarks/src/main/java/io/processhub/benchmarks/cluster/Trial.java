@@ -25,7 +25,10 @@ final class Trial {
 
     private final Samples samples;
 
-    Trial(Report report, Settings settings, Subject subject, int children) {
+    private final Turns turns;
+
+    Trial(Report report, Settings settings, Subject subject, int children, Turns turns) {
+        this.turns = turns;
         this.settings = settings;
         this.subject = subject;
         this.samples = new Samples(report, subject.name(), children);
@@ -39,13 +42,14 @@ final class Trial {
         List<String> phases = new ArrayList<>(this.subject.phases());
         phases.retainAll(this.settings.only());
         if (phases.contains("memory")) {
-            try (BenchCluster cluster = new BenchCluster(this.settings, this.subject)) {
-                cluster.add(3);
-                new Starts(cluster, this.samples).memory();
-            }
+            this.turns.take(this::memory);
         }
         if (phases.contains("sigterm")) {
-            new Termination(this.settings, this.subject, this.samples).measure();
+            this.turns.take(() -> {
+                try (BenchCluster cluster = cluster()) {
+                    new Termination(this.samples).measure(cluster);
+                }
+            });
         }
         phases.removeAll(APART);
         if (!phases.isEmpty()) {
@@ -53,9 +57,21 @@ final class Trial {
         }
     }
 
+    private BenchCluster cluster() {
+        return new BenchCluster(this.settings, this.subject, this.turns);
+    }
+
+    private void memory() throws IOException {
+        try (BenchCluster cluster = cluster()) {
+            cluster.add(3);
+            new Starts(cluster, this.samples).memory();
+        }
+    }
+
     private void play(List<String> phases, int run) throws IOException {
-        try (BenchCluster cluster = new BenchCluster(this.settings, this.subject)) {
-            cluster.add(3).forEach((micros) -> this.samples.millis("member ready, three at once", micros));
+        try (BenchCluster cluster = cluster()) {
+            this.turns.take(() -> cluster.add(3)
+                .forEach((micros) -> this.samples.millis("member ready, three at once", micros)));
             Starts starts = new Starts(cluster, this.samples);
             if (phases.contains("start")) {
                 starts.measure();
@@ -71,12 +87,12 @@ final class Trial {
 
     private void play(String phase, BenchCluster cluster, int run) throws IOException {
         switch (phase) {
-            case "single" -> new Starts(cluster, this.samples).single();
+            case "single" -> cluster.inTurn(new Starts(cluster, this.samples)::single);
             case "ask" -> new Calls(cluster, this.samples).measure();
-            case "idle" -> new Calls(cluster, this.samples).none();
+            case "idle" -> cluster.inTurn(new Calls(cluster, this.samples)::none);
             case "kill" -> new Changes(cluster, this.samples).kills(run % 3);
             case "join" -> new Changes(cluster, this.samples).joinAndLeave();
-            case "freeze" -> new Freeze(cluster, this.samples).measure();
+            case "freeze" -> cluster.inTurn(new Freeze(cluster, this.samples)::measure);
             default -> {
             }
         }

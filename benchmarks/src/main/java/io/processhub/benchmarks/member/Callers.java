@@ -35,11 +35,8 @@ public final class Callers {
         this.children = children;
     }
 
-    /**
-     * Calls per second, and the median of their nanoseconds, after a while to warm up.
-     */
+    /** Calls per second, and the median of their nanoseconds. */
     String measure(int callers, long millis) throws Exception {
-        run(callers, millis);
         List<Calls> all = run(callers, millis);
         long[] nanos = all.stream().flatMapToLong((calls) -> Arrays.stream(calls.nanos())).sorted().toArray();
         long number = all.stream().mapToLong(Calls::number).sum();

@@ -65,7 +65,7 @@ public final class Report {
     }
 
     /** Adds a sample to its figure, and shows it. */
-    public void add(String what, String subject, int children, String unit, double sample) {
+    public synchronized void add(String what, String subject, int children, String unit, double sample) {
         System.out.printf(Locale.ROOT, "  %s, %s, %,d: %s %s%n", what, subject, children, Table.number(sample), unit);
         this.figures.computeIfAbsent(new Place(this.table, what, subject, children, unit), (_) -> new ArrayList<>())
             .add(sample);
