@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 import io.processhub.ChildError;
@@ -299,7 +300,7 @@ final class StartOrders {
     void quorumLost() {
         this.member.later(this.times.duration(), () -> {
             if (this.quorum.quorums().isMissing()) {
-                Set.copyOf(this.orders.keySet())
+                new TreeSet<>(this.orders.keySet())
                     .forEach((key) -> fail(key, this.quorum.quorums().refusal(key), (order) -> !order.begun));
             }
         });

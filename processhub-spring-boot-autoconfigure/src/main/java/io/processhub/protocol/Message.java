@@ -153,7 +153,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
 
         public ChildrenPrepared {
             ready = List.copyOf(ready);
-            failures = Map.copyOf(failures);
+            failures = Collections.unmodifiableMap(new LinkedHashMap<>(failures));
         }
     }
 

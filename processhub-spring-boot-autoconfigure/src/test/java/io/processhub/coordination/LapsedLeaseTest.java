@@ -3,9 +3,11 @@ package io.processhub.coordination;
 import java.time.Duration;
 import java.util.List;
 
+import io.processhub.ChildError;
 import io.processhub.ChildSpec;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.protocol.Effect;
+import io.processhub.protocol.Message;
 import io.processhub.protocol.Signal;
 import io.processhub.protocol.VotingMessage;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,22 @@ class LapsedLeaseTest {
         pass(100);
         assertThat(this.one.take(Effect.Note.class)).extracting(Effect.Note::what)
             .anyMatch((line) -> line.startsWith("children run again on a#boot: 3 [child-"));
+    }
+
+    /** Or a seed of the simulation would play another life in each JVM. */
+    @Test
+    void startsThatWaitForAQuorumInVainAreRefusedInTheOrderOfTheirKeys() {
+        pass(200);
+        this.one.hear(new Signal.Start(1, OneMember.specs(20), List.of(), true, Duration.ofSeconds(30)));
+        this.one.sent(OneMember.A, Message.StartChildren.class).forEach(this.one::hear);
+        for (int i = 0; i < 100; i++) {
+            // nobody confirms the lease
+            this.one.tickAfter(Duration.ofMillis(50));
+        }
+        assertThat(this.one.sent(OneMember.A, Message.StartAnswer.class)).flatExtracting(Message.StartAnswer::errors)
+            .extracting(ChildError::key)
+            .hasSize(20)
+            .isSorted();
     }
 
     @Test

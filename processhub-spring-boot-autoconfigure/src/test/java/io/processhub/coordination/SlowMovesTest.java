@@ -1,6 +1,7 @@
 package io.processhub.coordination;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -139,6 +140,15 @@ class SlowMovesTest {
             .satisfies((freeze) -> one.hear(new Signal.MoveRefused(freeze.key(), freeze.epoch(), freeze.incarnation(),
                     true, "it is not ready to move")));
         assertThat(asked(one)).hasSize(3);
+    }
+
+    /** Or a seed of the simulation would play another life in each JVM. */
+    @Test
+    void childrenThatCannotComeAreToldOfInTheOrderInWhichTheyFailed() {
+        Map<ChildKey, String> failures = new LinkedHashMap<>();
+        OneMember.specs(CHILDREN).forEach((spec) -> failures.put(spec.key(), "no such class"));
+        assertThat(new Message.ChildrenPrepared(B.id(), List.of(), failures).failures())
+            .containsExactlyEntriesOf(failures);
     }
 
     @Test
