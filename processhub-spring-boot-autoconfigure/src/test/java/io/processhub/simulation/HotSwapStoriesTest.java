@@ -212,8 +212,9 @@ class HotSwapStoriesTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void aWishOutlivesTheEndOfAnEarlierOne(PartitionToleranceStrategy tolerance) {
-        // with other seeds the simulated child may refuse the one move that is asked for
-        Stage stage = new Stage(1, tolerance, new HotSwap(true));
+        Stage stage = new Stage(Seeds.one(), tolerance, new HotSwap(true));
+        // the child must not refuse the one move that is asked for
+        stage.simulation().setup().calmChildren();
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.start(key, stage.a());
         stage.await("started", () -> stage.a().running().containsKey(key));

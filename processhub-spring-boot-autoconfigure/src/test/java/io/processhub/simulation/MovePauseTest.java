@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.RedundancyStrategy;
+import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.protocol.Signal;
 import io.processhub.redundancy.Replication;
@@ -22,12 +23,12 @@ class MovePauseTest {
 
     private static final int CHILDREN = 60;
 
-    /** With many other seeds a child takes longer to stop than these stories wait. */
-    private final Simulation simulation = new Simulation(1, null, new Divergence());
+    private final Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());
 
     /** Two members that run all children, and may not move them. */
     private List<SimNode> paused(RedundancyStrategy redundancy) {
         this.simulation.setup().replicateBy(redundancy);
+        this.simulation.setup().calmChildren();
         List<SimNode> members = List.of(this.simulation.join(), this.simulation.join());
         this.simulation.network().calm();
         this.simulation.run(SOON);

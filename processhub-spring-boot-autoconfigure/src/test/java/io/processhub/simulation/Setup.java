@@ -52,6 +52,8 @@ final class Setup {
 
     private double failingStarts;
 
+    private boolean calmChildren;
+
     private LeaseSettings lease = LeaseSettings.DEFAULT;
 
     private Duration tombstoneRetention = HubSettings.TOMBSTONE_RETENTION;
@@ -165,6 +167,19 @@ final class Setup {
 
     void mendStarts() {
         this.failingStarts = 0;
+    }
+
+    /**
+     * From now on children stop at once, and move when they are asked to: for stories
+     * that count on how long that takes.
+     */
+    void calmChildren() {
+        this.calmChildren = true;
+    }
+
+    /** Whether a child is slow to stop or spoils its move, which it does so often. */
+    boolean isChildDifficult(double chance) {
+        return !this.calmChildren && this.scheduler.chance(chance);
     }
 
     /**

@@ -121,7 +121,7 @@ final class SimChildren {
     }
 
     void prepare(Effect.PrepareChild prepare) {
-        String failure = this.scheduler.chance(0.05) ? "its constructor failed" : null;
+        String failure = this.simulation.setup().isChildDifficult(0.05) ? "its constructor failed" : null;
         this.scheduler.after(this.scheduler.millis(0, 50),
                 () -> this.node.signal(new Signal.ChildPrepared(prepare.spec().key(), failure)));
     }
@@ -229,7 +229,7 @@ final class SimChildren {
         }
         child.stop();
         this.simulation.trace(stop.key(), this.node.name(), "stops " + child);
-        int longest = this.scheduler.chance(0.02) ? 9000 : 100;
+        int longest = this.simulation.setup().isChildDifficult(0.02) ? 9000 : 100;
         if (longest > 5000) {
             this.scheduler.after(Duration.ofSeconds(5), () -> {
                 if (isCurrent(child)) {

@@ -31,7 +31,7 @@ final class SimHandover {
             return;
         }
         this.simulation.trace(child.key(), this.node.name(), "freezes " + child);
-        if (!freeze.forced() && this.scheduler.chance(this.simulation.setup().chanceOfDeferral())) {
+        if (!freeze.forced() && this.simulation.setup().isChildDifficult(this.simulation.setup().chanceOfDeferral())) {
             refuse(child, true);
             return;
         }
@@ -56,7 +56,7 @@ final class SimHandover {
         if (this.node.isPaused()) {
             this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
         }
-        else if (this.scheduler.chance(0.1)) {
+        else if (this.simulation.setup().isChildDifficult(0.1)) {
             refuse(child, false);
         }
         else if (!child.isUp()) {
