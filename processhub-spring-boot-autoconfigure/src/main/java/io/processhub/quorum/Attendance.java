@@ -70,6 +70,9 @@ final class Attendance {
     /** Since when this member has been listening without a pause. */
     private Instant awakeSince = Instant.MIN;
 
+    /** Until when this member counts as one of the side with fewer voters. */
+    private Instant outnumberedUntil = Instant.MIN;
+
     /**
      * Attendance of those who vote now.
      * @param arbitration asks {@link #next} again
@@ -102,6 +105,9 @@ final class Attendance {
             .filter((voter) -> !hasLeft(voter) && !isSilent(voter, FIRST))
             .toList();
         boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, LATELY)).count() >= voters.size();
+        if (!first) {
+            this.outnumberedUntil = this.member.now().plus(this.times.duration());
+        }
         boolean confirmed = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
@@ -112,7 +118,7 @@ final class Attendance {
                 this.notBefore.put(voter, this.member.now().plus(this.times.duration().multipliedBy(PROBATION)));
             }
         });
-        if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && isChair(answering)) {
+        if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && !isOutnumbered() && isChair(answering)) {
             newcomers(present).forEach((newcomer) -> chosen.put(newcomer, next));
             dismiss(chosen);
         }
@@ -190,10 +196,14 @@ final class Attendance {
         Instant heard = later(this.lease.heard(voter), this.awakeSince);
         // After a ruling the smaller side waits anew. The larger one must not: its lease
         // would end before it has struck off the rest.
-        if (percent == SECOND || !hasVotedWithThis(voter)) {
+        if (isOutnumbered() || !hasVotedWithThis(voter)) {
             heard = later(heard, this.voting.adoptedAt());
         }
         return heard.plus(this.times.percent(percent));
+    }
+
+    private boolean isOutnumbered() {
+        return this.member.now().isBefore(this.outnumberedUntil);
     }
 
     /** Whether a voter has confirmed something since both it and this member vote. */

@@ -165,6 +165,26 @@ class ArbiterSimulationTest {
         });
     }
 
+    /**
+     * The single one has struck off the one that it heard less long, and is half of the
+     * rest: the other one still gets its time to answer, or to strike first.
+     */
+    @Test
+    void whoWasOutnumberedDoesNotStrikeTwiceInARow() {
+        Seeds.play(25, (seed) -> {
+            Stage stage = new Stage(seed, ARBITER);
+            stage.pass(11 * Math.floorMod(seed, 25));
+            List.of(stage.a(), stage.b())
+                .forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofMinutes(1)));
+            stage.lose((from, way) -> from.equals(stage.a()) && way.to(stage.c()));
+            stage.pass(250);
+            stage.lose((from, way) -> from.equals(stage.c()) != way.to(stage.c()));
+            stage.await("one struck off", () -> stage.c().quorum().required() == 2);
+            assertThat(stage.passUntil(500, () -> stage.c().quorum().required() == 1)).as("the other one, too")
+                .isFalse();
+        });
+    }
+
     /** 100 ms for the news, and 40 each for a round of the lease and for the arbiter. */
     @Test
     void oneOfThreeThatIsKilledIsStruckOffAtOnce() {
