@@ -70,7 +70,7 @@ final class Trial {
 
     private void play(List<String> phases, int run) throws IOException {
         try (BenchCluster cluster = cluster()) {
-            this.turns.take(() -> cluster.add(3)
+            cluster.inTurn(() -> cluster.add(3)
                 .forEach((micros) -> this.samples.millis("member ready, three at once", micros)));
             Starts starts = new Starts(cluster, this.samples);
             if (phases.contains("start")) {

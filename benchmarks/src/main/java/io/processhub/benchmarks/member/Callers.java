@@ -37,10 +37,12 @@ public final class Callers {
 
     /** Calls per second, and the median of their nanoseconds. */
     String measure(int callers, long millis) throws Exception {
+        long began = System.nanoTime();
         List<Calls> all = run(callers, millis);
+        double seconds = (System.nanoTime() - began) / 1e9;
         long[] nanos = all.stream().flatMapToLong((calls) -> Arrays.stream(calls.nanos())).sorted().toArray();
         long number = all.stream().mapToLong(Calls::number).sum();
-        return number * 1000 / millis + " " + nanos[nanos.length / 2];
+        return Math.round(number / seconds) + " " + nanos[nanos.length / 2];
     }
 
     private List<Calls> run(int callers, long millis) throws Exception {
@@ -61,7 +63,7 @@ public final class Callers {
         long[] nanos = new long[SAMPLES];
         int number = 0;
         long last = System.nanoTime();
-        while (last - end < 0) {
+        while (number == 0 || last - end < 0) {
             this.call.to(this.children.get((first + number) % this.children.size()));
             long now = System.nanoTime();
             nanos[number % SAMPLES] = now - last;
