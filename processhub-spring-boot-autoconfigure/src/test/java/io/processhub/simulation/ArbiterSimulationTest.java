@@ -173,11 +173,12 @@ class ArbiterSimulationTest {
     void whoWasOutnumberedDoesNotStrikeTwiceInARow() {
         Seeds.play(25, (seed) -> {
             Stage stage = new Stage(seed, ARBITER);
-            stage.pass(11 * Math.floorMod(seed, 25));
+            stage.awaitRenewal(stage.c());
             List.of(stage.a(), stage.b())
                 .forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofMinutes(1)));
             stage.lose((from, way) -> from.equals(stage.a()) && way.to(stage.c()));
-            stage.pass(250);
+            // the next confirmation, and not the one after
+            stage.pass(350);
             stage.lose((from, way) -> from.equals(stage.c()) != way.to(stage.c()));
             stage.await("one struck off", () -> stage.c().quorum().required() == 2);
             assertThat(stage.passUntil(500, () -> stage.c().quorum().required() == 1)).as("the other one, too")
