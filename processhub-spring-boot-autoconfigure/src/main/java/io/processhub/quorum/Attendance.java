@@ -196,10 +196,9 @@ final class Attendance {
         Instant heard = later(this.lease.heard(voter), this.awakeSince);
         // After a ruling the smaller side waits anew. The larger one must not: its lease
         // would end before it has struck off the rest.
-        if (isOutnumbered() || !hasVotedWithThis(voter)) {
-            heard = later(heard, this.voting.adoptedAt());
-        }
-        return heard.plus(this.times.percent(percent));
+        Instant ruled = this.voting.adoptedAt();
+        boolean anew = heard.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
+        return (anew ? ruled : heard).plus(this.times.percent(percent));
     }
 
     private boolean isOutnumbered() {
