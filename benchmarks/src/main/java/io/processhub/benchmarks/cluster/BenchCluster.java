@@ -93,7 +93,7 @@ final class BenchCluster implements AutoCloseable {
         });
     }
 
-    /** For steps that are short and many, and leave nothing to compile. */
+    /** For steps that are too short and too many to wait for compilers after each. */
     Turns turns() {
         return this.turns;
     }
