@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,6 +34,9 @@ final class FaultCluster implements AutoCloseable {
     private static final int MONITORS = Integer.getInteger("faults.monitors", 40);
 
     private static final int PORT = 5701;
+
+    /** Numbers the logs: a cluster must not overwrite those of the one that failed. */
+    private static final AtomicInteger STARTED = new AtomicInteger();
 
     final Set<String> monitors = IntStream.range(0, MONITORS)
         .mapToObj((i) -> "site-" + i)
@@ -81,7 +85,7 @@ final class FaultCluster implements AutoCloseable {
         SortedMap<Integer, SampleJvm> started = new TreeMap<>();
         for (int place : places) {
             started.put(place, SampleJvm.startBy(this.net.launcher(place),
-                    this.strategy + "-" + place + "-" + this.jvms.size(), arguments(place)));
+                    this.strategy + "-" + place + "-" + STARTED.getAndIncrement(), arguments(place)));
             this.jvms.add(started.get(place));
         }
         started.forEach((place, jvm) -> this.nodes.put(place, SampleCluster.node(jvm)));
