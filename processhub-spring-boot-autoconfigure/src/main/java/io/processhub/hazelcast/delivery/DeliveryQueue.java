@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.processhub.runtime.EscapingLogger;
@@ -33,7 +32,7 @@ final class DeliveryQueue {
 
     private final String node;
 
-    private final Duration patience;
+    private final DeliveryTimer timer;
 
     private final Function<List<Parcel>, CompletableFuture<?>> delivery;
 
@@ -48,11 +47,14 @@ final class DeliveryQueue {
      */
     DeliveryQueue(String node, Duration patience, Function<List<Parcel>, CompletableFuture<?>> delivery) {
         this.node = node;
-        this.patience = patience;
+        this.timer = new DeliveryTimer(patience);
         this.delivery = delivery;
     }
 
     void send(List<Parcel> parcels) {
+        if (parcels.isEmpty()) {
+            return;
+        }
         synchronized (this.waiting) {
             if (this.waiting.size() >= MOST_WAITING) {
                 log.debug("{} messages to node {} dropped: {} wait already", parcels.size(), this.node,
@@ -60,7 +62,7 @@ final class DeliveryQueue {
                 return;
             }
             this.waiting.addAll(parcels);
-            if (this.busy || parcels.isEmpty()) {
+            if (this.busy) {
                 return;
             }
             this.busy = true;
@@ -78,13 +80,14 @@ final class DeliveryQueue {
     private void deliver() {
         List<Parcel> parcels = next();
         if (!parcels.isEmpty()) {
-            begin(parcels).orTimeout(this.patience.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((delivered, failure) -> {
-                    if (failure != null) {
-                        log.debug("{} messages to node {} not confirmed", parcels.size(), this.node, failure);
-                    }
-                    deliver();
-                });
+            CompletableFuture<?> begun = begin(parcels);
+            this.timer.watch(begun);
+            begun.whenComplete((delivered, failure) -> {
+                if (failure != null) {
+                    log.debug("{} messages to node {} not confirmed", parcels.size(), this.node, failure);
+                }
+                deliver();
+            });
         }
     }
 

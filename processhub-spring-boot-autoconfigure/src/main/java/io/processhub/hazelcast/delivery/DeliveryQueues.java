@@ -1,6 +1,7 @@
 package io.processhub.hazelcast.delivery;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,12 +41,13 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
     }
 
     void send(List<Parcel> parcels) {
-        this.votes.send(parcels.stream().filter(DeliveryQueues::isVote).toList());
-        this.others.send(parcels.stream().filter((parcel) -> !isVote(parcel)).toList());
-    }
-
-    private static boolean isVote(Parcel parcel) {
-        return parcel.message() instanceof VotingMessage;
+        List<Parcel> voting = new ArrayList<>();
+        List<Parcel> rest = new ArrayList<>(parcels.size());
+        for (Parcel parcel : parcels) {
+            ((parcel.message() instanceof VotingMessage) ? voting : rest).add(parcel);
+        }
+        this.votes.send(voting);
+        this.others.send(rest);
     }
 
 }

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -106,28 +107,31 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public void send(Map<String, List<Message>> mail) {
         IdentityHashMap<Message, Parcel> parcels = new IdentityHashMap<>();
-        mail.forEach((node, messages) -> {
-            try {
-                send(node, messages, parcels);
-            }
-            catch (RuntimeException ex) {
-                log.debug("{} messages to node {} dropped", messages.size(), node, ex);
-            }
-        });
+        mail.forEach((node, messages) -> post(node,
+                messages.stream().map((message) -> parcels.computeIfAbsent(message, Parcel::new)).toList()));
     }
 
-    private void send(String node, List<Message> messages, IdentityHashMap<Message, Parcel> parcels) {
-        Member member = member(node);
-        if (member == null) {
-            log.debug("{} messages to node {} dropped: not in the cluster", messages.size(), node);
-            undelivered(messages);
+    @Override
+    public void send(String node, Message message) {
+        post(node, List.of(new Parcel(message)));
+    }
+
+    private void post(String node, List<Parcel> parcels) {
+        try {
+            Member member = member(node);
+            if (member == null) {
+                log.debug("{} messages to node {} dropped: not in the cluster", parcels.size(), node);
+                undelivered(parcels);
+            }
+            else if (member.localMember()) {
+                parcels.forEach((parcel) -> deliverHere(parcel.message()));
+            }
+            else {
+                this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, this::deliver)).send(parcels);
+            }
         }
-        else if (member.localMember()) {
-            messages.forEach(this::deliverHere);
-        }
-        else {
-            this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, this::deliver))
-                .send(messages.stream().map((message) -> parcels.computeIfAbsent(message, Parcel::new)).toList());
+        catch (RuntimeException ex) {
+            log.debug("{} messages to node {} dropped", parcels.size(), node, ex);
         }
     }
 
@@ -156,9 +160,9 @@ public final class HazelcastCluster implements Cluster {
         }
     }
 
-    private void undelivered(List<Message> messages) {
+    private void undelivered(List<Parcel> parcels) {
         if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
-            messages.forEach(listener::undelivered);
+            parcels.forEach((parcel) -> listener.undelivered(parcel.message()));
         }
     }
 
@@ -168,7 +172,7 @@ public final class HazelcastCluster implements Cluster {
         answer.thenAccept((heard) -> {
             if (!heard) {
                 absent(node);
-                undelivered(parcels.stream().map(Parcel::message).toList());
+                undelivered(parcels);
             }
         });
         // senders are told even if the queue has ceased to wait for the answer
@@ -209,12 +213,12 @@ public final class HazelcastCluster implements Cluster {
     }
 
     private @Nullable Member member(String node) {
-        for (Member member : this.hazelcast.getCluster().getMembers()) {
-            if (member.getUuid().toString().equals(node)) {
-                return member;
-            }
+        try {
+            return here().getClusterService().getMember(UUID.fromString(node));
         }
-        return null;
+        catch (IllegalArgumentException ex) {
+            return null;
+        }
     }
 
 }

@@ -6,6 +6,7 @@
  * <ul>
  * <li>{@link HazelcastCluster}: sends and receives</li>
  * <li>{@link DeliveryQueues}, {@link DeliveryQueue}: keep their order, node by node</li>
+ * <li>{@link DeliveryTimer}: gives up one that nobody confirms</li>
  * <li>{@link Delivery}, {@link Parcel}: take them there</li>
  * </ul>
  *

@@ -1,10 +1,12 @@
 package io.processhub.hazelcast.delivery;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -68,6 +70,23 @@ class DeliveryQueuesTest {
         await().untilAsserted(() -> assertThat(this.sent).hasSize(2));
         assertThat(this.sent.getFirst().confirmation).isCompletedExceptionally();
         assertThat(this.sent.getLast().carries(votes.get(2))).isTrue();
+    }
+
+    @Test
+    void aDeliveryHasAllOfItsTimeThoughTheAlarmWasSetForAnEarlierOne() {
+        Duration patience = Duration.ofMillis(100);
+        DeliveryTimer timer = new DeliveryTimer(patience);
+        for (int round = 0; round < 3; round++) {
+            timer.watch(CompletableFuture.completedFuture(true));
+            long half = System.nanoTime() + patience.toNanos() / 2;
+            await().pollInterval(Duration.ofMillis(5)).until(() -> System.nanoTime() - half >= 0);
+            CompletableFuture<Boolean> lost = new CompletableFuture<>();
+            long began = System.nanoTime();
+            CompletableFuture<Long> waited = lost.handle((_, _) -> System.nanoTime() - began);
+            timer.watch(lost);
+            assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).matches((nanos) -> nanos >= patience.toNanos());
+            assertThat(lost.exceptionNow()).isInstanceOf(TimeoutException.class);
+        }
     }
 
     @Test
