@@ -175,6 +175,16 @@ final class FaultCluster implements AutoCloseable {
             .collect(Collectors.joining("\n"));
     }
 
+    /** How members have ended that should be there, for those who have to find out. */
+    String endings() {
+        return this.nodes.values()
+            .stream()
+            .map(SampleCluster.Node::jvm)
+            .filter((jvm) -> !jvm.isAlive())
+            .map(SampleJvm::ending)
+            .collect(Collectors.joining());
+    }
+
     /** What was called in the last few intervals. */
     Calls recentCalls() {
         return this.target.callsAfter(System.nanoTime() - Verdict.MISSED * INTERVAL.toNanos());

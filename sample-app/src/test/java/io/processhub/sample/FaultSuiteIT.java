@@ -80,7 +80,7 @@ class FaultSuiteIT {
         else {
             assertOneAtATime(softly, report);
         }
-        if (!softly.wasSuccess()) {
+        if (!softly.errorsCollected().isEmpty()) {
             stop();
         }
         softly.assertAll();

@@ -22,6 +22,8 @@ final class SampleJvm implements AutoCloseable {
 
     private static final int LONGEST_STOP_SECONDS = 60;
 
+    private static final int LAST_LINES = 30;
+
     private final Process process;
 
     private final Path log;
@@ -136,6 +138,13 @@ final class SampleJvm implements AutoCloseable {
     int exitCode() throws InterruptedException {
         assertThat(this.process.waitFor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)).as("ends; log:%n%s", log()).isTrue();
         return this.process.exitValue();
+    }
+
+    /** The exit code of one that has ended, and the last that it wrote. */
+    String ending() {
+        List<String> lines = log().lines().toList();
+        return "%s has ended with exit code %d:%n%s%n".formatted(this.log, this.process.exitValue(),
+                String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
     }
 
     @Override

@@ -208,6 +208,7 @@ final class Trial {
         }
         catch (ConditionTimeoutException ex) {
             whole = false;
+            System.out.print(this.cluster.endings());
         }
         long end = System.nanoTime();
         awaitCalls(end);
