@@ -16,9 +16,12 @@ final class Calls {
     private static final long SLICE_MILLIS = 200;
 
     /**
-     * Calls are made that long before any is measured: compilers have to see thousands.
+     * Calls are made that long before any is measured: three JVMs on two processors have
+     * compiled those to other members after some twenty seconds.
      */
-    private static final long WARM_UP_MILLIS = 10_000;
+    private static final long REMOTE_WARM_UP_MILLIS = 25_000;
+
+    private static final long LOCAL_WARM_UP_MILLIS = 6_000;
 
     private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -38,8 +41,18 @@ final class Calls {
     }
 
     void measure() {
-        for (String where : List.of("remote", "local")) {
-            this.cluster.inTurn(() -> call(where, 64, WARM_UP_MILLIS));
+        measureWarm("remote", REMOTE_WARM_UP_MILLIS);
+        measureWarm("local", LOCAL_WARM_UP_MILLIS);
+    }
+
+    /** One caller takes other branches than many, which have to be compiled too. */
+    private void measureWarm(String where, long millis) {
+        this.cluster.inTurn(() -> {
+            call(where, 1, millis / 10);
+            call(where, 64, millis);
+            call(where, 1, millis / 10);
+        });
+        for (int i = 0; i < this.cluster.settings().repeats(); i++) {
             measure(where, 1);
             measure(where, 64);
         }

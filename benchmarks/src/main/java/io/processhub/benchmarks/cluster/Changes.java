@@ -35,15 +35,28 @@ final class Changes {
     }
 
     /**
-     * Kills one of three, and later the one with most children; each time another one
-     * comes in its place.
+     * Kills one of three, and later others; each time another one joins in its place.
+     * @param age of the first one, 0 for the eldest
      */
-    void kills(int index) throws IOException {
-        this.cluster.inTurn(() -> kill(index, "first"));
-        this.cluster.add(1);
-        this.cluster.awaitSettled(this.samples.children());
-        this.cluster.inTurn(() -> kill(fullest(), "later"));
-        this.cluster.add(1);
+    void kills(int age) {
+        for (int i = 0; i <= this.cluster.settings().repeats(); i++) {
+            int victim = victim(age + i, i == 0);
+            String when = (i == 0) ? "first" : "later";
+            this.cluster.awaitSettled(this.samples.children());
+            this.cluster.inTurn(() -> kill(victim, when));
+            this.cluster.inTurn(() -> join("join of a third"));
+        }
+    }
+
+    /**
+     * Hubs that are compared lose members of the same age, as the eldest has more to be
+     * taken over. Some peers give a newcomer nothing.
+     */
+    private int victim(int age, boolean first) {
+        if (this.cluster.subject().isHub()) {
+            return this.cluster.all("age").indexOf(String.valueOf(age % 3));
+        }
+        return first ? age % 3 : fullest();
     }
 
     private int fullest() {
@@ -87,11 +100,11 @@ final class Changes {
     /** Lets a fourth member join, and leave in order. */
     void joinAndLeave() {
         this.cluster.awaitSettled(this.samples.children());
-        this.cluster.inTurn(this::join);
+        this.cluster.inTurn(() -> join("join of a fourth"));
         this.cluster.inTurn(() -> leave(this.cluster.members().getLast()));
     }
 
-    private void join() throws IOException {
+    private void join(String what) throws IOException {
         int children = this.samples.children();
         long launched = MemberProcess.now();
         MemberProcess newcomer = this.cluster.launch();
@@ -106,12 +119,12 @@ final class Changes {
             .orElseThrow();
         awaitFirstMove(newcomer);
         Summary summary = this.cluster.awaitSettled(children);
-        lastMoved("join of a fourth: last child moved", summary, joined);
+        lastMoved(what + ": last child moved", summary, joined);
         double[] pauses = pauses(joined);
-        this.samples.add("join of a fourth: moved", "% of the children", 100.0 * pauses.length / children);
-        this.samples.add("join of a fourth: moved, but not to it", "% of the children",
+        this.samples.add(what + ": moved", "% of the children", 100.0 * pauses.length / children);
+        this.samples.add(what + ": moved, but not to it", "% of the children",
                 100.0 * begunElsewhere(newcomer, joined) / children);
-        this.samples.millis("join of a fourth: pause of a child", pauses);
+        this.samples.millis(what + ": pause of a child", pauses);
     }
 
     /** Some peers look for a better place only now and then, some never. */

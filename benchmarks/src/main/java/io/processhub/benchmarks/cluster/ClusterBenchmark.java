@@ -26,7 +26,7 @@ public final class ClusterBenchmark {
     /** Options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "strategies",
             "divergence,majority-quorum,hot-swap,handover,pekko,ignite", "only", String.join(",", Trial.PHASES), "heap",
-            "512m", "gc", "Serial", "warmups", "15", "per-call", "1000000");
+            "512m", "gc", "Serial", "warmups", "15", "repeats", "1", "per-call", "1000000");
 
     private ClusterBenchmark() {
     }
@@ -38,7 +38,7 @@ public final class ClusterBenchmark {
         jvm.add("-Xmx" + options.text("heap"));
         jvm.add("-XX:+Use" + options.text("gc") + "GC");
         Settings settings = new Settings(options.list("only"), jvm, Path.of(options.text("out"), "logs"),
-                options.number("warmups"), options.number("per-call"));
+                options.number("warmups"), options.number("repeats"), options.number("per-call"));
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
                 List<List<String>> groups = withTheirCommits(options.list("strategies"));

@@ -47,10 +47,12 @@ final class Starts {
                     stop("warming up");
                 }
             });
-            this.cluster.awaitIdle();
-            this.cluster.inTurn(() -> start("warm"));
-            this.cluster.awaitIdle();
-            this.cluster.inTurn(() -> stop("warm"));
+            for (int i = 0; i < this.cluster.settings().repeats(); i++) {
+                this.cluster.awaitIdle();
+                this.cluster.inTurn(() -> start("warm"));
+                this.cluster.awaitIdle();
+                this.cluster.inTurn(() -> stop("warm"));
+            }
             start("for what follows");
         }
     }

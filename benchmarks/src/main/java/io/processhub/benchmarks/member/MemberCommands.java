@@ -38,6 +38,7 @@ final class MemberCommands {
 
     void offer(Console console) {
         console.on("id", (_) -> this.hub.localMember().id().value())
+            .on("age", (_) -> age())
             .on("members", (words) -> awaitMembers(number(words, 0)))
             .on("start", (words) -> start(number(words, 0), number(words, 1), words.get(2), perCall(words, 3)))
             .on("stop", (words) -> stop(number(words, 0), number(words, 1), perCall(words, 2)))
@@ -55,6 +56,12 @@ final class MemberCommands {
     /** How many children each call is for; all, unless said. */
     private static int perCall(List<String> words, int index) {
         return (words.size() > index) ? number(words, index) : Integer.MAX_VALUE;
+    }
+
+    /** How many members were there before this one. */
+    private int age() {
+        return List.copyOf(this.hazelcast.getCluster().getMembers())
+            .indexOf(this.hazelcast.getCluster().getLocalMember());
     }
 
     private long awaitMembers(int count) {
