@@ -93,7 +93,7 @@ final class Migration {
      */
     void gone(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
-        MemberId target = (move != null && move.step() == MoveQueue.Step.LEAVING) ? move.target() : null;
+        MemberId target = (move != null) ? move.awaitedAt() : null;
         ChildRecord row = this.view.row(key);
         boolean inVain = target != null && this.member.isDraining() && this.moves.isSilent(target);
         if (target != null && !inVain && row != null && row.claimOf(target) != null) {
@@ -307,14 +307,16 @@ final class Migration {
 
     /** The new one runs. */
     void receive(Message.Arrived arrived) {
-        this.moves.heardOf(arrived.member());
-        arrived.keys().forEach((key) -> {
-            this.moves.arrived(key);
-            MoveQueue.Move move = this.moves.find(key);
-            if (move != null && move.step() == MoveQueue.Step.RETIRING) {
-                retired(key, move);
-            }
-        });
+        arrived.keys().forEach((key) -> this.moves.runsOn(arrived.member(), key));
+        this.member.work().soon(this.moves.moving((_, move) -> move.hasSuccessor()));
+    }
+
+    /** Only once the map has answered: until then the claim seems to be still here. */
+    void retireIfArrived(ChildKey key) {
+        MoveQueue.Move move = this.moves.find(key);
+        if (move != null && move.hasSuccessor()) {
+            retired(key, move);
+        }
     }
 
     /** The new one does not run yet, or the message that says so was lost. */

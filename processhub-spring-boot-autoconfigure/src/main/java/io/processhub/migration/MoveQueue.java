@@ -99,6 +99,9 @@ public final class MoveQueue {
 
         private Instant since = Instant.MAX;
 
+        /** Can be heard before the map has answered: the new owner reads the map too. */
+        private boolean arrived;
+
         Move(@Nullable MemberId target) {
             this.target = target;
         }
@@ -129,6 +132,16 @@ public final class MoveQueue {
                         .stream()
                         .map(Claim::member)
                         .anyMatch((member) -> member.equals(self) || member.equals(this.target)));
+        }
+
+        /** Where the child is waited for once it has left; null if nowhere. */
+        public @Nullable MemberId awaitedAt() {
+            return (this.step == Step.LEAVING && !this.arrived) ? this.target : null;
+        }
+
+        /** Whether the child runs here, and elsewhere too. */
+        public boolean hasSuccessor() {
+            return this.step == Step.RETIRING && this.arrived;
         }
 
         /** The child runs on while the new owner gets the claim. */
@@ -184,9 +197,14 @@ public final class MoveQueue {
         this.silent.add(member);
     }
 
-    /** Something runs on a member. */
-    public void heardOf(MemberId member) {
+    /** A child has begun to run on a member. */
+    public void runsOn(MemberId member, ChildKey key) {
         this.silent.remove(member);
+        arrived(key);
+        Move move = this.moving.get(key);
+        if (move != null && move.step != Step.PREPARING) {
+            move.arrived = true;
+        }
     }
 
     /** Whether there is no use in waiting for a member. */

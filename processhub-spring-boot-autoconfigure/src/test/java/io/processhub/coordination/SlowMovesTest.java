@@ -10,6 +10,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
+import io.processhub.ProcessHubEvent;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.MajorityQuorum;
@@ -160,6 +161,28 @@ class SlowMovesTest {
         one.tickAfter(Duration.ofSeconds(5));
         assertThat(one.endStopped()).hasSize(1);
         assertThat(asked(one)).hasSize(3);
+    }
+
+    @Test
+    void oneThatRunsElsewhereBeforeTheMapHasAnsweredIsNotWaitedFor() {
+        OneMember one = joined(new ColdSwap());
+        List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
+        one.hear(new Message.Arrived(B.id(), first));
+        one.answerMap();
+        assertThat(one.take(Effect.StopChild.class)).hasSize(3);
+    }
+
+    @Test
+    void oneThatRunsTwiceBeforeTheMapHasAnsweredEndsAsAMovedOneAndNotAsADuplicate() {
+        OneMember one = joined(new HotSwap(false));
+        List<ChildKey> first = asked(one);
+        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        one.hear(new Message.Arrived(B.id(), first));
+        one.answerMap();
+        assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key).isEqualTo(first);
+        assertThat(one.take(Effect.OfferState.class)).isEmpty();
+        assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
+            .doesNotHaveAnyElementsOfTypes(ProcessHubEvent.DuplicateResolved.class);
     }
 
     @Test

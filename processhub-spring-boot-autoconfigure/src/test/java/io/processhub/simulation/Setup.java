@@ -54,6 +54,8 @@ final class Setup {
 
     private boolean calmChildren;
 
+    private Duration mapDelay = Duration.ZERO;
+
     private LeaseSettings lease = LeaseSettings.DEFAULT;
 
     private Duration tombstoneRetention = HubSettings.TOMBSTONE_RETENTION;
@@ -188,6 +190,15 @@ final class Setup {
      */
     double chanceOfDeferral() {
         return (this.moods == null) ? 0.1 : 0.4;
+    }
+
+    /** From now on the map answers so long after it has carried out a call. */
+    void delayMapAnswers(Duration delay) {
+        this.mapDelay = delay;
+    }
+
+    Duration mapDelay() {
+        return this.mapDelay;
     }
 
     /** How many replicas children have, and what they are. */

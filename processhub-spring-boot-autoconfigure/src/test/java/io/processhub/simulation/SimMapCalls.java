@@ -50,7 +50,7 @@ final class SimMapCalls {
                 this.node.side().map().apply(this.node, command, (row) -> {
                     rows.set(index, row);
                     if (--open[0] == 0 && !lost) {
-                        this.scheduler.after(this.scheduler.millis(0, 10),
+                        this.scheduler.after(this.scheduler.millis(0, 10).plus(this.simulation.setup().mapDelay()),
                                 () -> this.node.signal(new Signal.MapAnswered(call.call(), rows)));
                     }
                 });
