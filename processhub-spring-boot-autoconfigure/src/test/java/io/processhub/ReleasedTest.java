@@ -64,6 +64,9 @@ class ReleasedTest {
                     .forEach(api::add);
             }
             Files.write(LISTS.resolve("api.txt"), api);
+            Set<String> uses = new TreeSet<>(Files.readAllLines(LISTS.resolve("uses.txt")));
+            publicClasses().forEach((type) -> uses.addAll(uses(type)));
+            Files.write(LISTS.resolve("uses.txt"), uses);
             Files.write(LISTS.resolve("properties.txt"), new TreeSet<>(settings()));
         }
     }
@@ -119,6 +122,32 @@ class ReleasedTest {
             .map(ReleasedTest::essence)
             .forEach(wanted::remove);
         assertThat(wanted).isEmpty();
+    }
+
+    @Test
+    void classesCanBeUsedAsTheyCould() throws IOException {
+        Set<String> uses = new HashSet<>();
+        releasedClasses().forEach((name) -> uses.addAll(uses(type(name))));
+        assertThat(Files.readAllLines(LISTS.resolve("uses.txt"))).hasSizeGreaterThan(100).isSubsetOf(uses);
+    }
+
+    /** What a program may do with a class, which its members do not tell. */
+    private static Set<String> uses(Class<?> type) {
+        Set<String> uses = new TreeSet<>();
+        supertypes(type).filter((above) -> above != Object.class && Modifier.isPublic(above.getModifiers()))
+            .forEach((above) -> uses.add(type.getName() + " is a " + above.getName()));
+        if (!Modifier.isAbstract(type.getModifiers())) {
+            uses.add(type.getName() + " is not abstract");
+        }
+        if (!Modifier.isFinal(type.getModifiers()) && !type.isSealed()) {
+            uses.add(type.getName() + " can be extended");
+        }
+        return uses;
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return Stream.<Class<?>>concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
+            .flatMap((above) -> Stream.concat(Stream.of(above), supertypes(above)));
     }
 
     private static Class<?> type(String name) {
