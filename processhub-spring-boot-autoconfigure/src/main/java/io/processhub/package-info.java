@@ -22,8 +22,8 @@
  * {@code restart.RestartHistory}</li>
  * <li>which thread runs what: the page of {@code hub}</li>
  * <li>a new field of a message: it comes last in its record in {@code protocol.Message}
- * (or {@code VotingMessage}, {@code CallMessage}), and nowhere else; the rules are on the
- * page of {@code hazelcast.wire}</li>
+ * (or {@code VotingMessage}, {@code CallMessage}), and in no other class; the rules, and
+ * the test that keeps its bytes, are on the page of {@code hazelcast.wire}</li>
  * <li>a new meter: {@code metrics.HubMeters}</li>
  * <li>a random test that failed: {@code Seeds}, in this package of the tests</li>
  * </ul>

@@ -16,10 +16,10 @@ import io.processhub.RestartPolicy.Mode;
  * <p>
  * <b>A child is parked</b> when its {@link RestartPolicy} asks for a restart, and it has
  * had {@code maxRestarts} of them {@code within} the policy's time. The default delays
- * keep a child from ever reaching the default limit: unless one of them is set, it is
- * tried again for ever. Where the policy says {@code RELOCATE},
- * {@code coordination.UnfitChildren} first offers it to another member. A parked child
- * keeps its claim, and calls to it fail at once. It runs again after a restart by hand,
+ * keep a child from ever reaching the default limit: with both, it is tried again for
+ * ever. Where the policy says {@code RELOCATE}, {@code coordination.UnfitChildren} first
+ * offers it to another member. A parked child keeps its claim, in the state
+ * {@code FAILED}, and calls to it fail at once. It runs again after a restart by hand,
  * with new arguments, or on another member.
  */
 public final class RestartHistory {

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 import io.processhub.benchmarks.report.Report;
 
-/** The life of one cluster: each figure of each phase once. */
+/** The life of one cluster: the figures of each phase. */
 final class Trial {
 
     /** What can be measured of children without a state, in this order. */

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * Gives up deliveries that take too long, of which one is on its way at a time. One alarm
  * serves all that begin until it rings: {@link CompletableFuture#orTimeout} would wake a
- * thread twice for each of them, a tenth of what a call costs. Safe for many threads.
+ * thread twice for each of them. Safe for many threads.
  */
 final class DeliveryTimer {
 
