@@ -307,15 +307,12 @@ final class Migration {
 
     /** The new one runs. */
     void receive(Message.Arrived arrived) {
-        arrived.keys().forEach((key) -> this.moves.runsOn(arrived.member(), key));
-        this.member.work().soon(this.moves.moving((_, move) -> move.hasSuccessor()));
-    }
-
-    /** Only once the map has answered: until then the claim seems to be still here. */
-    void retireIfArrived(ChildKey key) {
-        MoveQueue.Move move = this.moves.find(key);
-        if (move != null && move.hasSuccessor()) {
-            retired(key, move);
+        for (ChildKey key : arrived.keys()) {
+            this.moves.runsOn(arrived.member(), key);
+            MoveQueue.Move move = this.moves.find(key);
+            if (move != null && move.step() == MoveQueue.Step.RETIRING) {
+                retired(key, move);
+            }
         }
     }
 
@@ -341,7 +338,8 @@ final class Migration {
         this.moves.cancel(key);
         ChildRecord row = this.view.row(key);
         Claim claim = (row == null) ? null : row.claimOf(this.member.self());
-        if (child.phase() == ChildPhase.RUNNING && (claim == null || claim.epoch() != child.epoch())) {
+        boolean given = move.hasArrived() || claim == null || claim.epoch() != child.epoch();
+        if (child.phase() == ChildPhase.RUNNING && given) {
             this.children.stopToMove(child);
         }
         this.children.reconsider(key);

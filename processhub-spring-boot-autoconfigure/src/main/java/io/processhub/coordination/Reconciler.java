@@ -132,7 +132,6 @@ final class Reconciler {
                 || this.orders.settle(key, row) || this.registry.updateRequests().settle(key) || row == null) {
             return;
         }
-        this.migration.retireIfArrived(key);
         Claim claim = row.claimOf(this.member.self());
         LocalChild child = this.children.get(key);
         if (child != null && (claim == null || !this.promotions.follows(child, row, claim))) {

@@ -139,9 +139,9 @@ public final class MoveQueue {
             return (this.step == Step.LEAVING && !this.arrived) ? this.target : null;
         }
 
-        /** Whether the child runs here, and elsewhere too. */
-        public boolean hasSuccessor() {
-            return this.step == Step.RETIRING && this.arrived;
+        /** Whether the target has said that the child runs there. */
+        public boolean hasArrived() {
+            return this.arrived;
         }
 
         /** The child runs on while the new owner gets the claim. */
@@ -202,7 +202,7 @@ public final class MoveQueue {
         this.silent.remove(member);
         arrived(key);
         Move move = this.moving.get(key);
-        if (move != null && move.step != Step.PREPARING) {
+        if (move != null && move.step != Step.PREPARING && member.equals(move.target)) {
             move.arrived = true;
         }
     }

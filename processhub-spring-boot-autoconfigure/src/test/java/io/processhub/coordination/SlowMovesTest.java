@@ -178,11 +178,39 @@ class SlowMovesTest {
         List<ChildKey> first = asked(one);
         one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
         one.hear(new Message.Arrived(B.id(), first));
-        one.answerMap();
         assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key).isEqualTo(first);
+        one.tickAfter(Duration.ofSeconds(6));
+        one.answerMap();
         assertThat(one.take(Effect.OfferState.class)).isEmpty();
         assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
             .doesNotHaveAnyElementsOfTypes(ProcessHubEvent.DuplicateResolved.class);
+    }
+
+    @Test
+    void aReplicaOnAThirdMemberDoesNotEndTheWaitForTheTarget() {
+        OneMember one = joined(new ColdSwap(1));
+        List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
+        one.hear(new Message.Arrived(OneMember.member("c").id(), first));
+        one.answerMap();
+        assertThat(one.take(Effect.StopChild.class)).isEmpty();
+        one.hear(new Message.Arrived(B.id(), first));
+        assertThat(one.take(Effect.StopChild.class)).hasSize(1);
+    }
+
+    @Test
+    void whoLeavesDoesNotTakeATargetForSilentBecauseTheMapIs() {
+        OneMember one = OneMember.withB(new HotSwap(false));
+        one.nodes(A);
+        OneMember.running(one, 600);
+        one.join(B);
+        one.hear(new Signal.Drain());
+        List<ChildKey> first = asked(one);
+        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        one.hear(new Message.Arrived(B.id(), first));
+        one.tickAfter(Duration.ofSeconds(6));
+        assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key)
+            .containsExactlyInAnyOrderElementsOf(first);
+        assertThat(asked(one)).isNotEmpty();
     }
 
     @Test
