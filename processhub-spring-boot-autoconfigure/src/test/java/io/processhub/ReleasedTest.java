@@ -141,7 +141,15 @@ class ReleasedTest {
         }
         if (!Modifier.isFinal(type.getModifiers()) && !type.isSealed()) {
             uses.add(type.getName() + " can be extended");
+            Arrays.stream(type.getDeclaredMethods())
+                .filter((method) -> !type.isInterface() && isReachable(method)
+                        && (method.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) == 0)
+                .forEach((method) -> uses.add(type.getName() + " lets override " + method.getName()
+                        + Arrays.toString(method.getParameterTypes())));
         }
+        Arrays.stream(type.getDeclaredMethods())
+            .filter((method) -> method.getDefaultValue() != null)
+            .forEach((method) -> uses.add(type.getName() + " has a default for " + method.getName()));
         return uses;
     }
 
