@@ -1,6 +1,7 @@
 package io.processhub.registry;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -47,7 +48,7 @@ public final class Registry {
         this.view = view;
         SynchronizationCalls strategy = new SynchronizationCalls(synchronization,
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
-        this.updates = new RegistryUpdates(member, view, wanted, new MoveNotes(member));
+        this.updates = new RegistryUpdates(member, view, wanted, new MoveNotes(member), new HashMap<>());
         this.calls = new MapCalls(member, this.updates, quorum);
         this.retention = new Retention(member, view, tombstoneRetention);
         this.firstSync = new FirstSync(member, view, strategy, retryDelay);

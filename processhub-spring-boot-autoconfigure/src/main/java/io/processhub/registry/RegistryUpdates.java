@@ -1,6 +1,7 @@
 package io.processhub.registry;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -20,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param view written here only
  * @param wanted kinds of events that someone wants to hear of
  * @param notes says in the log what has come here
+ * @param lastHeld of children that nobody has a claim on, the last row that had one
  */
 record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
-        MoveNotes notes) {
+        MoveNotes notes, Map<ChildKey, ChildRecord> lastHeld) {
 
     /**
      * Takes a row into the view if it is newer, and has a look at its child; answers
@@ -63,8 +65,23 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
             this.member.tell(new ProcessHubEvent.RegistryRemoved(row.key()));
         }
         if (old != null) {
-            tellMoves(old, row);
+            tellMoves(origin(old, row), row);
         }
+    }
+
+    /**
+     * The row that a child has moved from. A claim may be freed before anybody takes it,
+     * and the row in between does not say whose it was.
+     */
+    private ChildRecord origin(ChildRecord old, ChildRecord row) {
+        if (row.claims().isEmpty() && !row.isRemoved()) {
+            if (!old.claims().isEmpty()) {
+                this.lastHeld.put(row.key(), old);
+            }
+            return old;
+        }
+        ChildRecord held = this.lastHeld.remove(row.key());
+        return (held != null) ? held : old;
     }
 
     /**

@@ -1,15 +1,20 @@
 package io.processhub.coordination;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.protocol.Effect;
 import io.processhub.protocol.Message;
+import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
@@ -52,6 +57,41 @@ class EventsTest {
         one.nodes(A);
         assertThat(told(one, ProcessHubEvent.MemberLeft.class)).extracting((event) -> event.member().id())
             .containsExactly(B.id());
+    }
+
+    @Test
+    void aTakeoverIsToldAlsoIfTheClaimWasFreedFirst() {
+        OneMember one = OneMember.withB();
+        one.runsOn(B, 1);
+        one.nodes(A);
+        one.learns(freed(one.inMap(spec(0))));
+        one.answerMap();
+        assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
+            .containsOnlyOnce(new ProcessHubEvent.ChildTakenOver(spec(0).key(), 11), new ProcessHubEvent.ChildMoved(
+                    spec(0).key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, false));
+        one.tickAfter(Duration.ofSeconds(1));
+        assertThat(one.take(Effect.Note.class)).extracting(Effect.Note::what)
+            .containsExactly("children moved from b#boot, which is gone, to a#boot: 1 [child-0]");
+    }
+
+    @Test
+    void aChildThatItsMemberGaveToNobodyHasMovedWhenSomebodyHasIt() {
+        OneMember one = OneMember.withB();
+        one.runsOn(B, 1);
+        Member heir = OneMember.member("c");
+        ChildRecord free = freed(one.inMap(spec(0)));
+        one.learns(free);
+        assertThat(told(one, ProcessHubEvent.ChildMoved.class)).isEmpty();
+        one.learns(Objects
+            .requireNonNull(new RegistryCommand.Take(free.key(), free.epoch(), Set.of(), heir.id(), Role.ACTIVE, 1, 0)
+                .apply(free)));
+        assertThat(told(one, ProcessHubEvent.ChildMoved.class)).singleElement()
+            .extracting(ProcessHubEvent.ChildMoved::from, ProcessHubEvent.ChildMoved::to)
+            .containsExactly(B.id(), heir.id());
+    }
+
+    private static ChildRecord freed(ChildRecord row) {
+        return Objects.requireNonNull(new RegistryCommand.Transfer(row.key(), B.id(), row.epoch(), null, 0).apply(row));
     }
 
     @Test
