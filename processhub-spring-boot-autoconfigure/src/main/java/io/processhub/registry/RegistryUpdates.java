@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param view written here only
  * @param wanted kinds of events that someone wants to hear of
  * @param notes says in the log what has come here
- * @param lastHeld of children that nobody has a claim on, the last row that had one
+ * @param lastActive of children without an active claim, the last row that had one
  */
 record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
-        MoveNotes notes, Map<ChildKey, ChildRecord> lastHeld) {
+        MoveNotes notes, Map<ChildKey, ChildRecord> lastActive) {
 
     /**
      * Takes a row into the view if it is newer, and has a look at its child; answers
@@ -70,18 +70,18 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
     }
 
     /**
-     * The row that a child has moved from. A claim may be freed before anybody takes it,
-     * and the row in between does not say whose it was.
+     * The row that a child has moved from. The active claim may be freed before anybody
+     * has the next, and the row in between does not say whose it was.
      */
     private ChildRecord origin(ChildRecord old, ChildRecord row) {
-        if (row.claims().isEmpty() && !row.isRemoved()) {
-            if (!old.claims().isEmpty()) {
-                this.lastHeld.put(row.key(), old);
+        if (row.active().isEmpty() && !row.isRemoved()) {
+            if (old.active().isPresent()) {
+                this.lastActive.put(row.key(), old);
             }
             return old;
         }
-        ChildRecord held = this.lastHeld.remove(row.key());
-        return (held != null) ? held : old;
+        ChildRecord last = this.lastActive.remove(row.key());
+        return (last != null) ? last : old;
     }
 
     /**

@@ -16,6 +16,7 @@ import io.processhub.protocol.Effect;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.RegistryCommand;
 import io.processhub.protocol.Signal;
+import io.processhub.redundancy.Replication;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,35 @@ class EventsTest {
         assertThat(told(one, ProcessHubEvent.ChildMoved.class)).singleElement()
             .extracting(ProcessHubEvent.ChildMoved::from, ProcessHubEvent.ChildMoved::to)
             .containsExactly(B.id(), heir.id());
+    }
+
+    @Test
+    void aStandbyHasTakenOverAlsoIfTheActiveClaimWasFreedFirst() {
+        OneMember one = OneMember.withB(
+                new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        ChildRecord row = new ChildRecord(spec(0), 10, 1,
+                List.of(new Claim(A.id(), 9, Role.PASSIVE, Claim.State.RUNNING, 1, null),
+                        new Claim(B.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null)),
+                7, 0);
+        one.learns(row);
+        one.nodes(A);
+        one.learns(freed(row));
+        one.answerMap();
+        assertThat(one.claimInMap(spec(0)).role()).isEqualTo(Role.ACTIVE);
+        assertThat(told(one, ProcessHubEvent.ChildMoved.class)).containsExactly(new ProcessHubEvent.ChildMoved(
+                row.key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, true));
+    }
+
+    @Test
+    void aChildThatIsStartedAnewAfterItsClaimWasFreedHasNotMoved() {
+        OneMember one = OneMember.withB();
+        one.runsOn(B, 1);
+        one.learns(freed(one.inMap(spec(0))));
+        one.learns(new ChildRecord(spec(0), 12, 9,
+                List.of(new Claim(A.id(), 12, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 8, 0));
+        one.answerMap();
+        assertThat(one.take(Effect.StartChild.class)).hasSize(1);
+        assertThat(told(one, ProcessHubEvent.ChildMoved.class)).isEmpty();
     }
 
     private static ChildRecord freed(ChildRecord row) {

@@ -17,6 +17,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.protocol.Effect;
 import io.processhub.protocol.Message;
 import io.processhub.protocol.Signal;
+import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.coordination.OneMember.A;
@@ -184,6 +185,31 @@ class SlowMovesTest {
         assertThat(one.take(Effect.OfferState.class)).isEmpty();
         assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
             .doesNotHaveAnyElementsOfTypes(ProcessHubEvent.DuplicateResolved.class);
+    }
+
+    @Test
+    void oneWhoseStateIsElsewhereBeforeTheMapHasAnsweredIsNotWaitedForEither() {
+        OneMember one = joined(new HotSwap(true));
+        List<ChildKey> first = asked(one);
+        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
+        one.hear(new Signal.ChildExited(freeze.key(), freeze.epoch(), freeze.incarnation(), new ExitReason.Stopped()));
+        one.hear(new Message.Arrived(B.id(), first));
+        assertThat(one.answerMap()).hasSize(1);
+        assertThat(asked(one)).hasSize(3);
+    }
+
+    @Test
+    void whoLeavesDoesNotWaitForThoseThatRunElsewhereBeforeTheMapHasAnswered() {
+        OneMember one = OneMember.withB(new ColdSwap());
+        one.nodes(A);
+        OneMember.running(one, 600);
+        one.join(B);
+        one.hear(new Signal.Drain());
+        List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
+        one.hear(new Message.Arrived(B.id(), first));
+        one.answerMap();
+        assertThat(one.take(Effect.StopChild.class)).hasSameSizeAs(first).isNotEmpty();
     }
 
     @Test
