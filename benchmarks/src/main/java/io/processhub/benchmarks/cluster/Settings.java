@@ -11,7 +11,8 @@ import java.util.List;
  * @param logs folder for what members log
  * @param warmups how often all children are started and stopped before they are started
  * by warm JVMs; 0 if they are not to be
- * @param repeats how often one life gives each figure that needs no fresh JVMs
+ * @param repeats how often one life measures warm starts and stops, calls, and later
+ * kills
  * @param perCall how many children are started or stopped by one call at most
  */
 record Settings(List<String> only, List<String> jvm, Path logs, int warmups, int repeats, int perCall) {
