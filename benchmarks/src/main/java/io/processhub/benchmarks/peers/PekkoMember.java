@@ -2,6 +2,7 @@ package io.processhub.benchmarks.peers;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,11 +45,16 @@ public final class PekkoMember {
         Console console = new Console();
         ActorSystem system = ActorSystem.create(args[0], settings(args[0], Integer.parseInt(args[1]), args[2]));
         Cluster cluster = Cluster.get(system);
-        cluster.registerOnMemberUp(JOURNAL::membersChanged);
+        CompletableFuture<Boolean> joined = new CompletableFuture<>();
+        cluster.registerOnMemberUp(() -> {
+            JOURNAL.membersChanged();
+            joined.complete(true);
+        });
         ActorRef region = ClusterSharding.get(system)
             .start("child", Props.create(Child.class, Child::new),
                     ClusterShardingSettings.create(system).withRememberEntities(true), new Names());
-        awaitMembers(cluster, 1);
+        // the others may be up before this one has written down that it is
+        joined.join();
         console.on("id", (_) -> args[2])
             .on("members", (words) -> awaitMembers(cluster, Integer.parseInt(words.getFirst())))
             .on("start", (words) -> start(region, Integer.parseInt(words.get(1))))
