@@ -269,7 +269,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
-                <exclude>io/processhub/autoconfigure/OldPlatform.java</exclude>
+                <exclude>io/processhub/internal/autoconfigure/OldPlatform.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -284,7 +284,7 @@
               <release>17</release>
               <proc>none</proc>
               <includes>
-                <include>io/processhub/autoconfigure/OldPlatform.java</include>
+                <include>io/processhub/internal/autoconfigure/OldPlatform.java</include>
               </includes>
             </configuration>
           </execution>
@@ -342,6 +342,7 @@
         <version>3.12.0</version>
         <configuration>
           <doclint>none</doclint>
+          <excludePackageNames>io.processhub.internal:io.processhub.internal.*:io.processhub.hazelcast.map</excludePackageNames>
           <quiet>true</quiet>
         </configuration>
         <executions>

@@ -34,8 +34,8 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
-import io.processhub.registry.RegistryView;
-import io.processhub.runtime.EscapingLogger;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
@@ -110,8 +110,18 @@ final class Architecture {
         return name.isEmpty() ? ROOT : ROOT + "." + name;
     }
 
+    /** An API package and its counterpart under {@code internal} form one module. */
+    static String moduleOf(JavaClass type) {
+        return type.getPackageName().replace(ROOT + ".internal", ROOT);
+    }
+
+    private static DescribedPredicate<JavaClass> under(String name) {
+        return resideInAnyPackage(packageName(name + ".."), packageName("internal." + name + ".."));
+    }
+
     private static DescribedPredicate<JavaClass> in(List<String> names) {
-        return resideInAnyPackage(names.stream().map(Architecture::packageName).toArray(String[]::new));
+        List<String> modules = names.stream().map(Architecture::packageName).toList();
+        return describe("in " + modules, (type) -> modules.contains(moduleOf(type)));
     }
 
     /** Classes that know neither frameworks, nor threads, nor time, nor chance. */
@@ -150,8 +160,7 @@ final class Architecture {
 
     static ArchRule hazelcastStaysInItsPackage() {
         return noClasses()
-            .that(not(resideInAnyPackage(packageName("hazelcast.."), packageName("autoconfigure.."))
-                .or(in(List.of("cloud", "metrics", "test")))))
+            .that(not(under("hazelcast").or(under("autoconfigure")).or(in(List.of("cloud", "metrics", "test")))))
             .should()
             .dependOnClassesThat(resideInAPackage("com.hazelcast.."));
     }
@@ -164,7 +173,7 @@ final class Architecture {
     }
 
     static ArchRule springStaysOutOfTheHazelcastPackage() {
-        return noClasses().that(resideInAPackage(packageName("hazelcast..")))
+        return noClasses().that(under("hazelcast"))
             .should()
             .dependOnClassesThat(resideInAPackage("org.springframework.."));
     }
@@ -299,15 +308,14 @@ final class Architecture {
     static ArchRule hazelcastIsNamedWhereItIs() {
         return classes().that()
             .haveSimpleNameStartingWith("Hazelcast")
-            .should()
-            .resideInAnyPackage(packageName("hazelcast.."), packageName("autoconfigure.."));
+            .should(ArchCondition.from(under("hazelcast").or(under("autoconfigure"))));
     }
 
     private record Packages() implements SliceAssignment {
 
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
-            String name = javaClass.getPackageName();
+            String name = moduleOf(javaClass);
             return name.equals(ROOT) || name.startsWith(ROOT + ".") ? SliceIdentifier.of(name)
                     : SliceIdentifier.ignore();
         }

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.tngtech.archunit.ArchConfiguration;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -45,9 +44,7 @@ class ArchitectureTest {
             .stream()
             .map(Architecture::packageName)
             .collect(Collectors.toSet());
-        Set<String> found = CLASSES.stream()
-            .map(JavaClass::getPackageName)
-            .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> found = CLASSES.stream().map(Architecture::moduleOf).collect(Collectors.toCollection(TreeSet::new));
         assertThat(found).isSubsetOf(known).hasSameSizeAs(known);
     }
 

@@ -1,7 +1,14 @@
 package io.processhub.actuate;
 
-import io.processhub.hub.HubParts;
-import io.processhub.runtime.MonotonicClock;
+import io.processhub.internal.actuate.AuditTrail;
+import io.processhub.internal.actuate.BrokenJson;
+import io.processhub.internal.actuate.KnownParameters;
+import io.processhub.internal.actuate.MoveJournal;
+import io.processhub.internal.actuate.OperatedHub;
+import io.processhub.internal.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.runtime.MonotonicClock;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.Sanitizer;

@@ -3,7 +3,9 @@ package io.processhub.actuate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.processhub.hub.HubParts;
+import io.processhub.internal.actuate.HubHealthProperties;
+import io.processhub.internal.hub.HubParts;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -9,9 +9,10 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.Quorum;
-import io.processhub.child.BlockedCode;
-import io.processhub.hub.LocalHub;
-import io.processhub.hub.Vitals;
+import io.processhub.internal.actuate.UnhealthyChildren;
+import io.processhub.internal.child.BlockedCode;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.hub.Vitals;
 
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -64,7 +65,7 @@ public final class HubHealthIndicator implements HealthIndicator {
     }
 
     /** Return the details that need more than the {@link Hub} interface. */
-    static Map<String, Object> detailsOf(LocalHub hub) {
+    public static Map<String, Object> detailsOf(LocalHub hub) {
         Map<String, Object> details = new LinkedHashMap<>();
         List<String> peers = hub.unreachedPeers();
         if (!peers.isEmpty()) {

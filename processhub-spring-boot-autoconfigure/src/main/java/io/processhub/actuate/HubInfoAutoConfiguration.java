@@ -1,6 +1,8 @@
 package io.processhub.actuate;
 
-import io.processhub.hub.HubParts;
+import io.processhub.internal.actuate.HubInfoContributor;
+import io.processhub.internal.hub.HubParts;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.info.ConditionalOnEnabledInfoContributor;
 import org.springframework.boot.actuate.info.InfoContributor;

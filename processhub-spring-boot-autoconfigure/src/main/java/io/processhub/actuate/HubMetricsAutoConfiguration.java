@@ -2,10 +2,11 @@ package io.processhub.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.processhub.child.ChildObserver;
-import io.processhub.hub.HubParts;
-import io.processhub.metrics.MeteredHubs;
-import io.processhub.metrics.ObservedChildren;
+import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.metrics.MeteredHubs;
+import io.processhub.internal.metrics.ObservedChildren;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -4,8 +4,23 @@ import java.util.List;
 import java.util.Set;
 
 import io.processhub.ChildKey;
-import io.processhub.runtime.Suggestion;
+import io.processhub.internal.actuate.AuditTrail;
+import io.processhub.internal.actuate.ChildDetails;
+import io.processhub.internal.actuate.ChildPage;
+import io.processhub.internal.actuate.EndpointResponses;
+import io.processhub.internal.actuate.HubActions;
+import io.processhub.internal.actuate.HubOverview;
+import io.processhub.internal.actuate.MoveJournal;
+import io.processhub.internal.actuate.MovePage;
+import io.processhub.internal.actuate.OperatedHub;
+import io.processhub.internal.actuate.PlanPage;
+import io.processhub.internal.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.actuate.Query;
+import io.processhub.internal.actuate.RefusedRequestException;
+import io.processhub.internal.actuate.ShownValues;
+import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -60,7 +75,7 @@ public final class ProcessHubEndpoint {
     /** One hub. */
     @ReadOperation
     public WebEndpointResponse<Object> hub(@Selector String hub) {
-        return Answer.of(OK, () -> HubOverview.of(find(hub)));
+        return EndpointResponses.of(OK, () -> HubOverview.of(find(hub)));
     }
 
     /**
@@ -74,7 +89,7 @@ public final class ProcessHubEndpoint {
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
             @Nullable String weight) {
         Query query = new Query(tag, member, state, limit, after, id, join, leave, weight);
-        return Answer.of(OK, () -> part(context, find(hub), part, query));
+        return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
     }
 
     private Object part(SecurityContext context, OperatedHub hub, String part, Query query) {
@@ -112,7 +127,7 @@ public final class ProcessHubEndpoint {
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags) {
         int status = DONE.contains(operation) ? OK : ACCEPTED;
-        WebEndpointResponse<Object> answer = Answer.of(status, () -> {
+        WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);
             return named.members()
                 .askedBy(AuditTrail.name(context),

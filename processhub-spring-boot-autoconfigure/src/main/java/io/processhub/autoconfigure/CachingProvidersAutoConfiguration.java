@@ -6,6 +6,8 @@ import java.util.ServiceConfigurationError;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

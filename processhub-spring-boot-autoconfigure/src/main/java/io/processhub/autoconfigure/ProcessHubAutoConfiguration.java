@@ -2,6 +2,50 @@ package io.processhub.autoconfigure;
 
 import java.util.List;
 
+import io.processhub.ChildSource;
+import io.processhub.Hook;
+import io.processhub.Hub;
+import io.processhub.Member;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.Quorum;
+import io.processhub.StateSerializer;
+import io.processhub.coordination.HubSettings;
+import io.processhub.hazelcast.ClusterSecret;
+import io.processhub.internal.autoconfigure.DatabaseArbitration;
+import io.processhub.internal.autoconfigure.DurabilityConfiguration;
+import io.processhub.internal.autoconfigure.ExpectedFailover;
+import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+import io.processhub.internal.autoconfigure.HubNode;
+import io.processhub.internal.autoconfigure.OnHubs;
+import io.processhub.internal.autoconfigure.OneHubConfiguration;
+import io.processhub.internal.autoconfigure.OwnApplication;
+import io.processhub.internal.autoconfigure.ShutdownOrder;
+import io.processhub.internal.autoconfigure.Strategies;
+import io.processhub.internal.autoconfigure.properties.HubKeys;
+import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.StaticChildren;
+import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
+import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.event.EventRelay;
+import io.processhub.internal.event.Hooks;
+import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.hub.HubConfigSummary;
+import io.processhub.internal.hub.HubLifecycle;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.source.ChildSources;
+import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.type.ChildEventListeners;
+import io.processhub.internal.type.ChildScheduling;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.SpringChildTypes;
+import io.processhub.runtime.QuorumGuard;
+import io.processhub.runtime.RegistryStore;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,40 +60,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-
-import io.processhub.ChildSource;
-import io.processhub.Hook;
-import io.processhub.Hub;
-import io.processhub.Member;
-import io.processhub.ProcessHubTemplate;
-import io.processhub.Quorum;
-import io.processhub.StateSerializer;
-import io.processhub.autoconfigure.properties.HubKeys;
-import io.processhub.autoconfigure.properties.MisreadValues;
-import io.processhub.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.autoconfigure.properties.Setting;
-import io.processhub.autoconfigure.properties.StaticChildren;
-import io.processhub.child.ChildObserver;
-import io.processhub.coordination.HubSettings;
-import io.processhub.event.EventRelay;
-import io.processhub.event.Hooks;
-import io.processhub.hazelcast.ClusterSecret;
-import io.processhub.hub.ChildrenLifecycle;
-import io.processhub.hub.HubLifecycle;
-import io.processhub.hub.HubParts;
-import io.processhub.hub.HubProfile;
-import io.processhub.hub.LocalHub;
-import io.processhub.runtime.Cluster;
-import io.processhub.runtime.QuorumGuard;
-import io.processhub.runtime.RegistryMap;
-import io.processhub.runtime.RegistryStore;
-import io.processhub.runtime.StateStore;
-import io.processhub.source.ChildSources;
-import io.processhub.state.StateKeeping;
-import io.processhub.type.ChildEventListeners;
-import io.processhub.type.ChildScheduling;
-import io.processhub.type.ChildTypes;
-import io.processhub.type.SpringChildTypes;
 
 /**
  * Beans of a hub, if the application does not name several: settings, child types, the
@@ -67,7 +77,7 @@ public final class ProcessHubAutoConfiguration {
     /** Looks at the settings of the hub while Spring Boot binds them. */
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor processHubMisreadValues() {
-        return MisreadValues::ofHub;
+        return StrictValueBindHandler::ofHub;
     }
 
     @Bean
@@ -134,8 +144,8 @@ public final class ProcessHubAutoConfiguration {
     }
 
     @Bean
-    HubProfile processHubProfile(HubSettings settings, ProcessHubProperties properties, HubNode node) {
-        return new HubProfile(settings.hubId(), properties.strategiesByKind(),
+    HubConfigSummary processHubProfile(HubSettings settings, ProcessHubProperties properties, HubNode node) {
+        return new HubConfigSummary(settings.hubId(), properties.strategiesByKind(),
                 ExpectedFailover.of(settings, node.heartbeat()).text());
     }
 
@@ -155,13 +165,13 @@ public final class ProcessHubAutoConfiguration {
     }
 
     @Bean
-    HubParts processHubParts(HubProfile profile, LocalHub hub, ProcessHubTemplate template, HubLifecycle lifecycle,
-            SpringChildTypes types) {
+    HubParts processHubParts(HubConfigSummary profile, LocalHub hub, ProcessHubTemplate template,
+            HubLifecycle lifecycle, SpringChildTypes types) {
         return new HubParts(profile, hub, template, lifecycle, types);
     }
 
     /** What to log of a hub that has started. */
-    static String summary(ProcessHubProperties properties, HubSettings settings, HubNode node, Hub hub) {
+    public static String summary(ProcessHubProperties properties, HubSettings settings, HubNode node, Hub hub) {
         return "hub '%s' runs on %s in cluster '%s'%s, members %s, strategies %s; %s; %s".formatted(properties.hubId(),
                 node.cluster().address(), ClusterSecret.plainName(node.hazelcast().getConfig()),
                 ClusterSecret.isIn(node.hazelcast().getConfig()) ? " with a secret" : "",

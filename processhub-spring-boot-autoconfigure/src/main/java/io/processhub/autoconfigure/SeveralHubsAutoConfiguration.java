@@ -3,6 +3,19 @@ package io.processhub.autoconfigure;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+import io.processhub.internal.autoconfigure.HubBeanLocator;
+import io.processhub.internal.autoconfigure.HubBeans;
+import io.processhub.internal.autoconfigure.HubRegistrar;
+import io.processhub.internal.autoconfigure.OnHubs;
+import io.processhub.internal.autoconfigure.ShutdownOrder;
+import io.processhub.internal.autoconfigure.properties.HubNames;
+import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
+import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.type.ChildEventListeners;
+import io.processhub.internal.type.ChildScheduling;
+
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -18,13 +31,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
-
-import io.processhub.autoconfigure.properties.HubNames;
-import io.processhub.autoconfigure.properties.MisreadValues;
-import io.processhub.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.hub.ChildrenLifecycle;
-import io.processhub.type.ChildEventListeners;
-import io.processhub.type.ChildScheduling;
 
 /**
  * Beans of several hubs, those that {@code processhub.hubs} names. They share one
@@ -42,13 +48,13 @@ public final class SeveralHubsAutoConfiguration {
     /** Looks at the settings of the hub while Spring Boot binds them. */
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor processHubMisreadValues() {
-        return MisreadValues::ofHub;
+        return StrictValueBindHandler::ofHub;
     }
 
     @Bean
-    HubSurroundings processHubSurroundings(ApplicationContext context, ConfigurableListableBeanFactory beans,
+    HubBeanLocator processHubSurroundings(ApplicationContext context, ConfigurableListableBeanFactory beans,
             Environment environment) {
-        return new HubSurroundings(context, beans, HubNames.of(environment));
+        return new HubBeanLocator(context, beans, HubNames.of(environment));
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.processhub.cloud;
 
 import io.processhub.Hub;
+import io.processhub.internal.cloud.ChildRoutingConfiguration;
+
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;

@@ -3,7 +3,10 @@ package io.processhub.cloud;
 import java.util.List;
 
 import io.processhub.Hub;
+import io.processhub.internal.cloud.ChildRoutes;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
@@ -11,7 +14,6 @@ import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.http.HttpHeaders;
-import reactor.core.publisher.Flux;
 
 /**
  * Sends a request that names a child in its header {@value #HEADER} to the instance whose

@@ -1,9 +1,14 @@
 package io.processhub.cloud;
 
 import com.netflix.appinfo.ApplicationInfoManager;
-import io.processhub.hub.HubParts;
-import io.processhub.runtime.HostAddress;
-import io.processhub.runtime.MemberDirectory;
+import io.processhub.internal.cloud.Announcement;
+import io.processhub.internal.cloud.DiscoveredMembers;
+import io.processhub.internal.cloud.EurekaAnnouncement;
+import io.processhub.internal.cloud.ServiceIds;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.runtime.HostAddress;
+import io.processhub.internal.runtime.MemberDirectory;
+
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -8,7 +8,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.SynchronizationStrategy;
-import io.processhub.protocol.SharedSettings;
+import io.processhub.internal.protocol.SharedSettings;
 
 /**
  * What a hub was told about how to go about its work. The same on every member.

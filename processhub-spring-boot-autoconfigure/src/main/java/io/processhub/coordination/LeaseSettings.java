@@ -2,7 +2,7 @@ package io.processhub.coordination;
 
 import java.time.Duration;
 
-import io.processhub.quorum.LeaseTimes;
+import io.processhub.internal.quorum.LeaseTimes;
 
 /**
  * How long a member may run children after it was last confirmed. The same on every

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.durability.Dialect;
+
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
@@ -56,7 +58,11 @@ public record DurableTables(String prefix) {
         return this.prefix + "STATE";
     }
 
-    String rulings() {
+    /**
+     * Return the name of the arbiter's table.
+     * @return the table name, including the prefix
+     */
+    public String arbiterTable() {
         return this.prefix + "RULING";
     }
 
@@ -82,7 +88,7 @@ public record DurableTables(String prefix) {
 
     /** Makes the table of the arbiter if it is missing, as {@link #create} does. */
     public void createForArbiter(DataSource database) {
-        create(database, Dialect.of(database).arbiterScript(), List.of(rulings()));
+        create(database, Dialect.of(database).arbiterScript(), List.of(arbiterTable()));
     }
 
     private void create(DataSource database, String name, List<String> tables) {
@@ -127,7 +133,7 @@ public record DurableTables(String prefix) {
 
     /** Whether it does not have that of the arbiter; fails as the other one does. */
     public boolean isArbiterMissingFrom(DataSource database) {
-        return isMissingFrom(database, List.of(rulings()));
+        return isMissingFrom(database, List.of(arbiterTable()));
     }
 
     private static boolean isMissingFrom(DataSource database, List<String> tables) {
@@ -163,7 +169,7 @@ public record DurableTables(String prefix) {
      * @throws DataAccessException if that fails
      */
     public void deleteArbiterRow(DataSource database, String hubId) {
-        delete(database, List.of(rulings()), hubId);
+        delete(database, List.of(arbiterTable()), hubId);
     }
 
     private static void delete(DataSource database, List<String> tables, String hubId) {

@@ -16,9 +16,13 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.durability.ChildColumns;
+import io.processhub.internal.durability.Dialect;
+import io.processhub.internal.durability.TimedTransactions;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**

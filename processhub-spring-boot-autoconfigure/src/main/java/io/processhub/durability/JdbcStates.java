@@ -14,9 +14,13 @@ import java.util.TreeMap;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.durability.Columns;
+import io.processhub.internal.durability.Dialect;
+import io.processhub.internal.durability.TimedTransactions;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**

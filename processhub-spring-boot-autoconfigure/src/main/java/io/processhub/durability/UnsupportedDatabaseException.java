@@ -8,7 +8,7 @@ public final class UnsupportedDatabaseException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    UnsupportedDatabaseException(String product, String supported) {
+    public UnsupportedDatabaseException(String product, String supported) {
         super("children cannot be kept in a database of " + product + " (expected: " + supported + ")");
     }
 

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.hazelcast.internal.util.Clock;
 import com.hazelcast.internal.util.ClockProperties;
-import io.processhub.runtime.EscapingLogger;
-import io.processhub.runtime.MonotonicClock;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.MonotonicClock;
 
 /**
  * A clock for Hazelcast that never steps: the wall-clock time at its creation plus the

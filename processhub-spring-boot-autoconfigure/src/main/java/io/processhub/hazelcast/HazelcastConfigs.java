@@ -15,16 +15,21 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.config.SplitBrainProtectionConfig;
 import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionOn;
-import io.processhub.hazelcast.delivery.HazelcastCluster;
-import io.processhub.hazelcast.map.HazelcastRegistryMap;
-import io.processhub.hazelcast.map.HazelcastStateStore;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
-import io.processhub.hazelcast.map.LastWrites;
 import io.processhub.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.hazelcast.map.StoreRefusal;
-import io.processhub.hazelcast.map.StoredBuckets;
-import io.processhub.hazelcast.map.StoredStates;
-import io.processhub.hazelcast.wire.WireType;
+import io.processhub.internal.hazelcast.ListedMembers;
+import io.processhub.internal.hazelcast.LocalMembers;
+import io.processhub.internal.hazelcast.MemberLog;
+import io.processhub.internal.hazelcast.TrainingRun;
+import io.processhub.internal.hazelcast.WireFactory;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.hazelcast.map.RegistryMapStore;
+import io.processhub.internal.hazelcast.map.ShutdownFlush;
+import io.processhub.internal.hazelcast.map.StateMapStore;
+import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
@@ -34,7 +39,7 @@ import io.processhub.runtime.RegistryStore;
  */
 public final class HazelcastConfigs {
 
-    static final String SHUTDOWN_HOOK = "hazelcast.shutdownhook.enabled";
+    public static final String SHUTDOWN_HOOK = "hazelcast.shutdownhook.enabled";
 
     /** No interface lists them, and Hazelcast asks only there. */
     private static final Pattern UNLISTED = Pattern.compile("127(?!\\.0\\.0\\.1$)(\\.\\d+){3}");
@@ -126,7 +131,7 @@ public final class HazelcastConfigs {
         MapConfig map = mapOf(config, registryName(hubId));
         if (!map.getMapStoreConfig().isEnabled()) {
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
-                .setImplementation(new StoredBuckets(store))
+                .setImplementation(new RegistryMapStore(store))
                 .setWriteDelaySeconds(0)
                 .setOffload(true)));
         }
@@ -145,10 +150,10 @@ public final class HazelcastConfigs {
     public static Config store(Config config, String hubId, DurableStates states, Duration delay) {
         MapConfig map = mapOf(config, statesName(hubId));
         if (!map.getMapStoreConfig().isEnabled()) {
-            LastWrites last = new LastWrites(LastWrites.PATIENCE);
+            ShutdownFlush last = new ShutdownFlush(ShutdownFlush.PATIENCE);
             config.addListenerConfig(new ListenerConfig(last));
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
-                .setImplementation(new StoredStates(states, last))
+                .setImplementation(new StateMapStore(states, last))
                 .setWriteDelaySeconds((int) delay.toSeconds())
                 .setWriteBatchSize(STATES_AT_ONCE)
                 .setOffload(true)));

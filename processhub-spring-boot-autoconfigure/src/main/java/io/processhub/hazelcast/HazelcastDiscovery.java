@@ -10,7 +10,8 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.KubernetesConfig;
 import com.hazelcast.config.properties.PropertyDefinition;
 import com.hazelcast.kubernetes.HazelcastKubernetesDiscoveryStrategyFactory;
-import io.processhub.runtime.MemberDirectory;
+import io.processhub.internal.hazelcast.DirectoryStrategy;
+import io.processhub.internal.runtime.MemberDirectory;
 
 /**
  * Adds to a configuration that was made for it, {@link HazelcastSettings.Join#DIRECTORY}

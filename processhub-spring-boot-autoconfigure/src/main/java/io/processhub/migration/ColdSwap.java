@@ -1,6 +1,7 @@
 package io.processhub.migration;
 
 import io.processhub.MigrationStrategy;
+import io.processhub.internal.migration.Groups;
 
 /**
  * The child is stopped where it was, then started where it belongs. Some move at a time,

@@ -3,6 +3,7 @@ package io.processhub.migration;
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
+import io.processhub.internal.migration.Groups;
 
 /**
  * The new owner builds the bean before the child stops where it is, so that the child is

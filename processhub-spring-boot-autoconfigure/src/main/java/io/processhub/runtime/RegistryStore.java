@@ -17,7 +17,7 @@ public interface RegistryStore {
 
     /**
      * The rows of a part of the registry, without claims, as
-     * {@link io.processhub.protocol.StoredRow#recovered} makes them.
+     * {@link io.processhub.internal.protocol.StoredRow#recovered} makes them.
      * @param bucket number of the part
      * @throws NotStoredException if they cannot be read
      */

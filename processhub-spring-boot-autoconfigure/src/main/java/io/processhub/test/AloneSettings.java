@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-import io.processhub.autoconfigure.TestRows;
-import io.processhub.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.autoconfigure.TestRows;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;

@@ -14,13 +14,14 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
-import io.processhub.child.LoneChild;
+import io.processhub.internal.child.StandaloneChildRunner;
+import io.processhub.internal.type.EarlyContext;
 import io.processhub.restart.ExitReason;
-import io.processhub.type.EarlyContext;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.ProxyFactory;
 import tools.jackson.databind.JacksonModule;
+
+import org.springframework.aop.framework.ProxyFactory;
 
 /**
  * One child without Spring and without a cluster. It runs and is called as it is in a
@@ -48,7 +49,7 @@ public final class ChildTestKit implements AutoCloseable {
 
     private @Nullable Object state;
 
-    private @Nullable LoneChild running;
+    private @Nullable StandaloneChildRunner running;
 
     private boolean endAsked;
 
@@ -129,8 +130,8 @@ public final class ChildTestKit implements AutoCloseable {
             }
             return call.proceed();
         });
-        LoneChild started = new LoneChild(this.spec, (ChildProcess<?>) proxy.getProxy(), child.getClass(), this.role,
-                this.state, this.modules);
+        StandaloneChildRunner started = new StandaloneChildRunner(this.spec, (ChildProcess<?>) proxy.getProxy(),
+                child.getClass(), this.role, this.state, this.modules);
         this.running = started;
         // not when run returns: a stop before the reason is known would hide a failure
         started.end().thenRun(this.time::end);
@@ -153,8 +154,8 @@ public final class ChildTestKit implements AutoCloseable {
         }
     }
 
-    private LoneChild running() {
-        LoneChild started = this.running;
+    private StandaloneChildRunner running() {
+        StandaloneChildRunner started = this.running;
         if (started == null) {
             throw new IllegalStateException("the child has not been started (expected: start() before)");
         }
@@ -170,7 +171,7 @@ public final class ChildTestKit implements AutoCloseable {
         if (duration.isNegative()) {
             throw new IllegalArgumentException("duration: " + duration + " (expected: not negative)");
         }
-        LoneChild started = running();
+        StandaloneChildRunner started = running();
         boolean resting = await(CompletableFuture.supplyAsync(() -> {
             try {
                 return this.time.pass(duration, PATIENCE);

@@ -17,10 +17,11 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.TestRows;
-import io.processhub.hazelcast.HazelcastBackups;
+import io.processhub.internal.autoconfigure.TestRows;
+import io.processhub.internal.hazelcast.HazelcastBackups;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;

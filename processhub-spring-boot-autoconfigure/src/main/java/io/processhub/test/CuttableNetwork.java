@@ -23,8 +23,8 @@ import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.nio.MemberSocketInterceptor;
-import io.processhub.hazelcast.HazelcastMember;
-import io.processhub.hazelcast.MemberContext;
+import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.MemberContext;
 import org.jspecify.annotations.Nullable;
 
 /**

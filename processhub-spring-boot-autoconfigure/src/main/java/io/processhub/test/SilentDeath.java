@@ -14,7 +14,7 @@ import org.springframework.boot.logging.LoggingSystem;
 final class SilentDeath {
 
     /** Speaks on the thread that ends the member. */
-    private static final String LOGGER = "io.processhub.hub.HubRun";
+    private static final String LOGGER = "io.processhub.internal.hub.HubRun";
 
     private SilentDeath() {
     }

@@ -7,8 +7,9 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
-import io.processhub.hub.HubParts;
-import io.processhub.hub.LocalHub;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.hub.LocalHub;
+
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**

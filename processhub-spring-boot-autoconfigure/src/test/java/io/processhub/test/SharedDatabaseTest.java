@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.TestCluster;
+import io.processhub.internal.autoconfigure.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

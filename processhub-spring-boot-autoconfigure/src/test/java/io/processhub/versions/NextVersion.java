@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 import javax.tools.ToolProvider;
 
-import io.processhub.simulation.OwnLoader;
+import io.processhub.internal.simulation.OwnLoader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -17,11 +17,12 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.protocol.Message;
-import io.processhub.protocol.RegistryCommand;
-import io.processhub.runtime.Cluster;
-import io.processhub.runtime.RegistryMap;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.RegistryMap;
 import org.h2.jdbcx.JdbcConnectionPool;
+
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;

@@ -137,7 +137,8 @@ class FaultSuiteIT {
         }
         stop();
         FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy, Refusals.HEALTH_DETAILS,
-                "--logging.level.com.hazelcast=info", "--logging.level.io.processhub.child.ChildThreads=debug");
+                "--logging.level.com.hazelcast=info",
+                "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;
         try {

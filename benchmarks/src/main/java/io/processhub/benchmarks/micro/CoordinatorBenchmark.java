@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.benchmarks.simulation.PlainCluster;
-import io.processhub.protocol.Signal;
+import io.processhub.internal.protocol.CoordinatorInput;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
@@ -49,9 +49,10 @@ public class CoordinatorBenchmark {
     @Benchmark
     @OperationsPerInvocation(CHILDREN)
     public void startAndStop() {
-        this.cluster.tell(new Signal.Start(++this.requests, this.specs, List.of(), true, TIMEOUT));
+        this.cluster.tell(new CoordinatorInput.Start(++this.requests, this.specs, List.of(), true, TIMEOUT));
         this.cluster.settle();
-        this.cluster.tell(new Signal.Stop(++this.requests, this.specs.stream().map(ChildSpec::key).toList(), TIMEOUT));
+        this.cluster.tell(
+                new CoordinatorInput.Stop(++this.requests, this.specs.stream().map(ChildSpec::key).toList(), TIMEOUT));
         this.cluster.settle();
     }
 

@@ -10,8 +10,8 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.protocol.RegistryCommand;
-import io.processhub.protocol.Signal;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ public final class PlainCluster {
 
     private void tellMembers() {
         List<String> names = List.copyOf(this.members.keySet());
-        this.members.forEach((name, member) -> member.hear(new Signal.NodesChanged(name, names)));
+        this.members.forEach((name, member) -> member.hear(new CoordinatorInput.NodesChanged(name, names)));
     }
 
     /** What all members have done since this was asked last. */
@@ -56,11 +56,11 @@ public final class PlainCluster {
     }
 
     /** Tells the eldest member. */
-    public void tell(Signal signal) {
+    public void tell(CoordinatorInput signal) {
         this.members.values().iterator().next().hear(signal);
     }
 
-    void send(String node, Signal signal) {
+    void send(String node, CoordinatorInput signal) {
         PlainMember member = this.members.get(node);
         if (member != null) {
             member.hear(signal);

@@ -7,16 +7,16 @@ import java.util.List;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
-import io.processhub.coordination.HubCoordinator;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
-import io.processhub.protocol.Effect;
-import io.processhub.protocol.Signal;
 import io.processhub.redundancy.Singularity;
-import io.processhub.registry.RegistryView;
 import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
 
@@ -27,7 +27,7 @@ final class PlainMember {
 
     private final HubCoordinator coordinator;
 
-    private List<Signal> heard = new ArrayList<>();
+    private List<CoordinatorInput> heard = new ArrayList<>();
 
     private Deeds deeds = new Deeds(0, 0, 0, 0);
 
@@ -52,7 +52,7 @@ final class PlainMember {
                 new Member(new MemberId(name + "#1"), "", name), new RegistryView(), (kind) -> true, 0);
     }
 
-    void hear(Signal signal) {
+    void hear(CoordinatorInput signal) {
         this.heard.add(signal);
     }
 
@@ -66,12 +66,12 @@ final class PlainMember {
     /** Looks at all it has heard; answers whether there was anything. */
     boolean decide(Instant now) {
         if (!now.isBefore(this.coordinator.nextTick())) {
-            hear(new Signal.Tick());
+            hear(new CoordinatorInput.Tick());
         }
         if (this.heard.isEmpty()) {
             return false;
         }
-        List<Signal> signals = this.heard;
+        List<CoordinatorInput> signals = this.heard;
         this.heard = new ArrayList<>();
         long began = System.nanoTime();
         List<Effect> effects = this.coordinator.on(signals, now);
@@ -83,22 +83,24 @@ final class PlainMember {
 
     private void perform(Effect effect) {
         switch (effect) {
-            case Effect.CallMap call -> hear(new Signal.MapAnswered(call.call(), this.cluster.apply(call.commands())));
+            case Effect.CallMap call ->
+                hear(new CoordinatorInput.MapAnswered(call.call(), this.cluster.apply(call.commands())));
             case Effect.Send send -> {
                 this.deeds = this.deeds.and(new Deeds(1, 0, 0, 0));
-                this.cluster.send(send.node(), new Signal.Received(send.message()));
+                this.cluster.send(send.node(), new CoordinatorInput.Received(send.message()));
             }
             case Effect.StartChild start -> {
                 this.deeds = this.deeds.and(new Deeds(0, 1, 0, 0));
-                hear(new Signal.ChildUp(start.spec().key(), start.claim().epoch(), start.claim().incarnation()));
+                hear(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(),
+                        start.claim().incarnation()));
             }
-            case Effect.StopChild stop ->
-                hear(new Signal.ChildExited(stop.key(), stop.epoch(), stop.incarnation(), new ExitReason.Stopped()));
-            case Effect.FreezeChild freeze -> hear(new Signal.ChildExited(freeze.key(), freeze.epoch(),
+            case Effect.StopChild stop -> hear(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(),
+                    stop.incarnation(), new ExitReason.Stopped()));
+            case Effect.FreezeChild freeze -> hear(new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(),
                     freeze.incarnation(), new ExitReason.Stopped()));
-            case Effect.PrepareChild prepare -> hear(new Signal.ChildPrepared(prepare.spec().key(), null));
-            case Effect.ScanMap _ -> hear(new Signal.Scanned(List.of(), List.of(), List.of()));
-            case Effect.GoOn _ -> hear(new Signal.Tick());
+            case Effect.PrepareChild prepare -> hear(new CoordinatorInput.ChildPrepared(prepare.spec().key(), null));
+            case Effect.ScanMap _ -> hear(new CoordinatorInput.Scanned(List.of(), List.of(), List.of()));
+            case Effect.GoOn _ -> hear(new CoordinatorInput.Tick());
             case Effect.Renewed _, Effect.Limit _, Effect.CompleteStart _, Effect.CompleteStop _, Effect.CompleteMove _,
                     Effect.CompleteUpdate _, Effect.Report _, Effect.Note _, Effect.Warning _, Effect.RemoveNode _,
                     Effect.Tell _, Effect.Drained _, Effect.DiscardPrepared _, Effect.ChangeClaim _,

@@ -11,7 +11,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
-import io.processhub.protocol.Signal;
+import io.processhub.internal.protocol.CoordinatorInput;
 
 /**
  * What many members say to each other and decide when children start, one more joins, and
@@ -51,7 +51,7 @@ public final class SimulationBenchmark {
         cluster.run(LONG_ENOUGH);
         cluster.deeds();
         note.accept("nothing for 10 s");
-        cluster.tell(new Signal.Start(1, specs, List.of(), true, LONG_ENOUGH));
+        cluster.tell(new CoordinatorInput.Start(1, specs, List.of(), true, LONG_ENOUGH));
         note.accept("start of all");
         cluster.join(1);
         note.accept("join of one more");

@@ -13,7 +13,7 @@ public final class StoreRefusal extends RuntimeException implements SilentExcept
     @Serial
     private static final long serialVersionUID = 1L;
 
-    StoreRefusal(String message) {
+    public StoreRefusal(String message) {
         super(message);
     }
 

@@ -13,7 +13,7 @@ import io.processhub.LongRun;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.durability.Postgres;
+import io.processhub.internal.durability.Postgres;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,211 @@
+package io.processhub.internal.actuate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildMoveException;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubException;
+import io.processhub.StartResult;
+import io.processhub.StopResult;
+import io.processhub.internal.runtime.Suggestion;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.StringUtils;
+
+/**
+ * What operators may do to a hub.
+ *
+ * @param id child that is meant
+ * @param member member that is meant, by its address or boot id; the one that is asked if
+ * null
+ * @param members size of the cluster that is meant
+ * @param weight share of the children that is meant
+ * @param force whether the size may be greater than the number of members that are seen
+ * @param type child type of a child that is to start
+ * @param args its arguments, as JSON
+ * @param tags words to find it by, with commas between them
+ */
+public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
+        @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
+        @Nullable String tags) {
+
+    private static final List<String> KNOWN = List.of("start", "stop", "restart", "move", "cordon", "uncordon",
+            "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size");
+
+    public Object act(String operation) {
+        return switch (operation) {
+            case "start" -> start();
+            case "stop" -> stop();
+            case "restart" -> restart();
+            case "move" -> move();
+            case "cordon" -> cordon(true);
+            case "uncordon" -> cordon(false);
+            case "weight" -> changeWeight();
+            case "drain" -> drain();
+            case "pause-moves" -> pauseMoves(true);
+            case "resume-moves" -> pauseMoves(false);
+            case "rebalance" -> rebalance();
+            case "reset-cluster-size" -> resetClusterSize();
+            default -> throw new RefusedRequestException(RefusedRequestException.NOT_FOUND, "operation: " + operation
+                    + " (expected: one of " + KNOWN + ")" + Suggestion.didYouMean(operation, KNOWN));
+        };
+    }
+
+    private Object start() {
+        ChildKey key = key();
+        if (this.type == null) {
+            throw new IllegalArgumentException("type: not set (expected: a child type)");
+        }
+        ChildSpec spec = ChildSpec.of(key.value(), this.type, (this.args != null) ? new Json(this.args) : null);
+        for (String tag : StringUtils.commaDelimitedListToSet(this.tags)) {
+            spec = spec.tag(tag.strip());
+        }
+        StartResult result = await(this.hub.operations().start(spec));
+        result.errors().forEach(HubActions::refuse);
+        return Map.of("id", key.value(), "startedOn",
+                result.started().getOrDefault(key, List.of()).stream().map((claim) -> claim.member().value()).toList());
+    }
+
+    private Object stop() {
+        ChildKey key = key();
+        StopResult result = await(this.hub.operations().stop(key.value()));
+        result.errors().forEach(HubActions::refuse);
+        return Map.of("id", key.value(), "stoppedOn",
+                result.stopped().getOrDefault(key, List.of()).stream().map(MemberId::value).toList());
+    }
+
+    /** The hub limits how long it takes, and fails what it cannot answer any more. */
+    private static <T> T await(CompletableFuture<T> done) {
+        try {
+            return done.join();
+        }
+        catch (CompletionException ex) {
+            throw (ex.getCause() instanceof ProcessHubException cause) ? cause : ex;
+        }
+    }
+
+    private static void refuse(ChildError error) {
+        if (error instanceof ChildError.UnknownType || error instanceof ChildError.InvalidArgs) {
+            throw new IllegalArgumentException(error.message());
+        }
+        throw new RefusedRequestException(switch (error) {
+            case ChildError.NotFound _ -> RefusedRequestException.NOT_FOUND;
+            case ChildError.NoQuorum _, ChildError.NotStored _ -> RefusedRequestException.UNAVAILABLE;
+            case ChildError.TimedOut _ -> RefusedRequestException.TIMED_OUT;
+            case ChildError.AlreadyExists _, ChildError.Duplicate _, ChildError.UnknownType _, ChildError.InvalidArgs _,
+                    ChildError.Refused _ ->
+                RefusedRequestException.CONFLICT;
+        }, error.message());
+    }
+
+    private Object restart() {
+        ChildKey key = key();
+        ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> notFound(key));
+        if (row.claims().isEmpty()) {
+            throw new RefusedRequestException(RefusedRequestException.CONFLICT,
+                    "child '" + key + "': no member holds it, so that it is about to start anyway");
+        }
+        this.hub.operations().restart(key.value());
+        return Map.of("id", key.value(), "asked", ChildPage.Replica.of(row).getFirst().member());
+    }
+
+    private Object move() {
+        ChildKey key = key();
+        if (this.hub.hub().registry().find(key).isEmpty()) {
+            throw notFound(key);
+        }
+        MemberId target = Query.member("member", (this.member == null) ? "not set" : this.member,
+                this.hub.hub().members());
+        try {
+            await(this.hub.operations().move(key.value(), target));
+        }
+        catch (ChildMoveException ex) {
+            throw new RefusedRequestException(RefusedRequestException.CONFLICT, String.valueOf(ex.getMessage()));
+        }
+        return Map.of("id", key.value(), "member", target.value());
+    }
+
+    /** Whoever is named, or the member that is asked. */
+    private MemberId target() {
+        return (this.member == null) ? this.hub.hub().localMember().id()
+                : Query.member("member", this.member, this.hub.hub().members());
+    }
+
+    private Object cordon(boolean on) {
+        MemberId target = target();
+        this.hub.members().cordon(target, on);
+        return Map.of("member", target.value(), "cordoned", on);
+    }
+
+    private Object changeWeight() {
+        MemberId target = target();
+        double share = Query.number((this.weight == null) ? "not set" : this.weight);
+        this.hub.members().changeWeight(target, share);
+        return Map.of("member", target.value(), "weight", share);
+    }
+
+    private Object pauseMoves(boolean on) {
+        this.hub.hub().pauseMoves(on);
+        return Map.of("movesPaused", on);
+    }
+
+    private Object rebalance() {
+        this.hub.operations().rebalance();
+        return Map.of("members", this.hub.hub().members().size());
+    }
+
+    /** What becomes of it is seen by the members that are left. */
+    private Object drain() {
+        MemberId target = target();
+        List<ChildKey> held = new ArrayList<>();
+        this.hub.hub().registry().forEach((row) -> {
+            if (!row.isRemoved() && row.claimOf(target) != null) {
+                held.add(row.key());
+            }
+        });
+        this.hub.members().drain(target);
+        return Map.of("draining", target.value(), "children", held.size());
+    }
+
+    public static RefusedRequestException notFound(ChildKey key) {
+        return new RefusedRequestException(RefusedRequestException.NOT_FOUND, new ChildError.NotFound(key).message());
+    }
+
+    private Object resetClusterSize() {
+        int size = size();
+        int seen = this.hub.hub().members().size();
+        if (size > seen && !Boolean.parseBoolean(this.force)) {
+            throw new IllegalArgumentException("members: " + size + " (expected: at most " + seen
+                    + ", as many as are seen here; with more, children may stop everywhere. force=true does it"
+                    + " all the same)");
+        }
+        this.hub.operations().resetClusterSize(size);
+        return Map.of("members", size);
+    }
+
+    private ChildKey key() {
+        if (this.id == null) {
+            throw new IllegalArgumentException("id: not set (expected: the name of a child)");
+        }
+        return ChildKey.of(this.id);
+    }
+
+    private int size() {
+        try {
+            return Integer.parseInt(String.valueOf(this.members));
+        }
+        catch (NumberFormatException ex) {
+            throw Query.invalid("members", (this.members == null) ? "not set" : this.members, "1 or more", "");
+        }
+    }
+
+}

@@ -1,0 +1,132 @@
+package io.processhub.internal.actuate;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Hub;
+import io.processhub.MemberId;
+import io.processhub.internal.restart.QuarantineMark;
+import org.jspecify.annotations.Nullable;
+
+/** Children of this member that somebody has to see to. */
+public final class UnhealthyChildren {
+
+    /** Names in one detail; the endpoint {@code processhub} lists the others. */
+    private static final int MOST_NAMES = 10;
+
+    /** Starts after which a child that has an error does not fail by chance. */
+    private static final int AGAIN = 3;
+
+    private final List<String> restarting = new ArrayList<>();
+
+    private final List<String> parked = new ArrayList<>();
+
+    private final List<String> quarantined = new ArrayList<>();
+
+    private final List<String> stuck = new ArrayList<>();
+
+    private final Map<ChildKey, String> computing;
+
+    private @Nullable String lastError;
+
+    private int all;
+
+    private int failing;
+
+    private UnhealthyChildren(Map<ChildKey, String> computing) {
+        this.computing = computing;
+    }
+
+    /**
+     * Looks at all rows.
+     * @param computing stacks of children that compute without a pause
+     */
+    public static UnhealthyChildren of(Hub hub, Map<ChildKey, String> computing) {
+        UnhealthyChildren troubles = new UnhealthyChildren(computing);
+        MemberId self = hub.localMember().id();
+        hub.registry().forEach((row) -> {
+            Claim claim = row.claimOf(self);
+            if (claim != null) {
+                troubles.add(row, claim);
+            }
+        });
+        Collections.sort(troubles.restarting);
+        Collections.sort(troubles.parked);
+        Collections.sort(troubles.quarantined);
+        Collections.sort(troubles.stuck);
+        return troubles;
+    }
+
+    private void add(ChildRecord row, Claim claim) {
+        String name = row.key().value();
+        if (claim.state() == Claim.State.STUCK) {
+            this.stuck.add(name);
+        }
+        if (row.isRemoved()) {
+            return;
+        }
+        this.all++;
+        if (claim.state() == Claim.State.FAILED) {
+            this.parked.add(name);
+            if (QuarantineMark.isQuarantined(claim)) {
+                // Not a fault of this member, so it does not take it out of service.
+                this.quarantined.add(name);
+            }
+            else {
+                this.failing++;
+            }
+        }
+        else if (claim.error() != null) {
+            // it may run for a moment in between
+            this.restarting.add(name);
+            this.lastError = claim.error();
+            this.failing += (claim.incarnation() >= AGAIN) ? 1 : 0;
+        }
+    }
+
+    /**
+     * Whether at least this share of the children fails again and again; never if it is
+     * 0.
+     */
+    public boolean isFailing(double share) {
+        return share > 0 && this.failing > 0 && this.failing >= share * this.all;
+    }
+
+    /** How many of the children fail. */
+    public String failing() {
+        return this.failing + " of the " + this.all + " children of this member fail again and again";
+    }
+
+    /** Details for people; empty if there is no trouble. */
+    public Map<String, Object> details() {
+        Map<String, Object> details = new LinkedHashMap<>();
+        put(details, "restarting", this.restarting, "lastError", this.lastError);
+        put(details, "parked", this.parked, "", null);
+        put(details, "quarantined", this.quarantined, "", null);
+        put(details, "stuck", this.stuck, "", null);
+        put(details, "computing", this.computing.keySet().stream().map(ChildKey::value).toList(), "stack",
+                this.computing.values().stream().findFirst().orElse(null));
+        return details;
+    }
+
+    private static void put(Map<String, Object> details, String name, Collection<String> children, String more,
+            @Nullable String text) {
+        if (!children.isEmpty()) {
+            Map<String, Object> detail = new LinkedHashMap<>();
+            detail.put("count", children.size());
+            detail.put("children", children.stream().limit(MOST_NAMES).toList());
+            if (text != null) {
+                detail.put(more, text);
+            }
+            details.put(name, detail);
+        }
+    }
+
+}

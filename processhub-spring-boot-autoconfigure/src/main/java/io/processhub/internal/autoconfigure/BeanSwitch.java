@@ -1,0 +1,109 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.function.Predicate;
+
+import io.processhub.actuate.ProcessHubEndpoint;
+import io.processhub.internal.autoconfigure.properties.HubNames;
+
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The properties that decide which beans the auto-configurations define. The names of
+ * several hubs, the primary hub and their durability are not among them, because
+ * {@link HubRegistrar} runs again when the application starts.
+ */
+enum BeanSwitch {
+
+    ENABLED("processhub.enabled"),
+
+    SEVERAL_HUBS("processhub.hubs"),
+
+    DURABILITY("processhub.durability.store"),
+
+    HAZELCAST_FILE("spring.hazelcast.config"),
+
+    ROUTING("processhub.routing.enabled"),
+
+    DISCOVERY("spring.cloud.discovery.enabled or spring.cloud.discovery.blocking.enabled"),
+
+    HEALTH("management.health.processhub.enabled or management.health.defaults.enabled"),
+
+    INFO("management.info.processhub.enabled or management.info.defaults.enabled"),
+
+    ENDPOINT("management.endpoints.web.exposure.include, or another exposure or access property of the processhub"
+            + " endpoint,");
+
+    private static final String ACTUATOR = "org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration";
+
+    private final String properties;
+
+    BeanSwitch(String properties) {
+        this.properties = properties;
+    }
+
+    /** Return the properties, as the subject of a sentence. */
+    String properties() {
+        return this.properties;
+    }
+
+    boolean isOn(Environment environment) {
+        return switch (this) {
+            case ENABLED, ROUTING -> isTrueOrMissing(environment, this.properties);
+            case SEVERAL_HUBS -> !HubNames.of(environment).isEmpty();
+            case DURABILITY -> DurabilityConfiguration.isWanted(environment);
+            case HAZELCAST_FILE -> environment.containsProperty(this.properties);
+            case DISCOVERY -> isTrueOrMissing(environment, "spring.cloud.discovery.enabled")
+                    && isTrueOrMissing(environment, "spring.cloud.discovery.blocking.enabled");
+            case HEALTH -> isContributorEnabled(environment, "management.health");
+            case INFO -> isContributorEnabled(environment, "management.info");
+            case ENDPOINT -> AvailableEndpoint.matches(environment);
+        };
+    }
+
+    /** Return whether another value at run time would be ignored by these beans. */
+    boolean isFixedIn(ConfigurableListableBeanFactory beans, Environment environment) {
+        boolean hasHub = beans.getBeanNamesForType(OwnMember.class, true, false).length > 0;
+        Predicate<String> present = (name) -> hasHub && ClassUtils.isPresent(name, beans.getBeanClassLoader());
+        return switch (this) {
+            // If it is on and there is no hub, the auto-configuration is excluded.
+            case ENABLED -> hasHub || !isOn(environment);
+            case SEVERAL_HUBS -> hasHub;
+            case DURABILITY -> hasHub && !SEVERAL_HUBS.isOn(environment);
+            case HAZELCAST_FILE -> beans.containsBeanDefinition(HazelcastConfiguration.OWN)
+                    && present.test("org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration");
+            case ROUTING -> present.test("org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier");
+            case DISCOVERY -> present.test("org.springframework.cloud.client.discovery.DiscoveryClient");
+            case HEALTH -> present.test("org.springframework.boot.health.contributor.HealthIndicator");
+            case INFO -> present.test(ACTUATOR);
+            // Actuator can hide an existing endpoint at run time.
+            case ENDPOINT -> present.test(ACTUATOR) && !isOn(environment);
+        };
+    }
+
+    private static boolean isTrueOrMissing(Environment environment, String name) {
+        return environment.getProperty(name, "true").equalsIgnoreCase("true");
+    }
+
+    private static boolean isContributorEnabled(Environment environment, String prefix) {
+        return environment.getProperty(prefix + ".processhub.enabled", Boolean.class,
+                environment.getProperty(prefix + ".defaults.enabled", Boolean.class, true));
+    }
+
+    /** Lets Actuator's own condition evaluate its many properties. */
+    @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
+    private static final class AvailableEndpoint {
+
+        static boolean matches(Environment environment) {
+            DefaultListableBeanFactory scratch = new DefaultListableBeanFactory();
+            new AnnotatedBeanDefinitionReader(scratch, environment).registerBean(AvailableEndpoint.class, "probe");
+            return scratch.containsBeanDefinition("probe");
+        }
+
+    }
+
+}

@@ -1,0 +1,118 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import io.processhub.coordination.HubSettings;
+import io.processhub.durability.DurableTables;
+import io.processhub.durability.UnsupportedDatabaseException;
+import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
+import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.durability.JdbcArbiter;
+import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.runtime.StartupWait;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Has the database of the application say who votes, if the strategy wants an arbiter.
+ */
+public final class DatabaseArbitration {
+
+    private static final Logger log = EscapingLogger.of(DatabaseArbitration.class);
+
+    private static final String STRATEGY = "processhub.partition-tolerance.strategy";
+
+    private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
+
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+
+    private DatabaseArbitration() {
+    }
+
+    /**
+     * The arbiter of a hub.
+     * @throws HubStartException if it takes one, and there is no database, or it cannot
+     * be used
+     */
+    public static Arbiter of(ProcessHubProperties properties, HubSettings settings, ListableBeanFactory beans) {
+        if (settings.partitionTolerance().arbiterOutage().isEmpty()) {
+            return Arbiter.NONE;
+        }
+        ClassLoader classes = ClassUtils.getDefaultClassLoader();
+        if (!ClassUtils.isPresent(JDBC, classes)) {
+            throw refused("Spring JDBC is not on the class path",
+                    "Add org.springframework.boot:spring-boot-starter-jdbc to the build of the application", null);
+        }
+        return Jdbc.arbiter(properties.durability(), settings, beans, ClassUtils.isPresent(HIKARI, classes));
+    }
+
+    private static HubStartException refused(String problem, String action, @Nullable Throwable cause) {
+        return new HubStartException(STRATEGY + " lets a database have the casting vote, and " + problem + ".",
+                action + ", or choose another strategy.", cause);
+    }
+
+    /** What refers to classes that an application may lack. */
+    private static final class Jdbc {
+
+        static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans,
+                boolean hikari) {
+            DataSource database = beans.getBeanProvider(DataSource.class).getIfUnique();
+            if (database == null) {
+                List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
+                throw names.isEmpty() ? refused("there is no DataSource", "Set spring.datasource.url", null)
+                        : refused(
+                                "there are several DataSources, of which none is @Primary: " + String.join(", ", names),
+                                "Mark one of them with @Primary", null);
+            }
+            // whatever makes the tables has done so before Boot gives this out
+            beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
+            });
+            DurableTables tables = Setting.under(DurableDatabase.PREFIX, properties::toTables);
+            boolean answers = prepare(properties, tables, database);
+            return new JdbcArbiter(hikari ? UnpooledHikariDataSource.ifEquivalent(database, tables, answers) : database,
+                    tables, TestRows.idForArbiter(settings.hubId(), database, tables, beans),
+                    settings.lease().duration());
+        }
+
+        /** Sees to it that there is a table; answers whether the database does. */
+        private static boolean prepare(DurabilityProperties properties, DurableTables tables, DataSource database) {
+            try (StartupWait _ = StartupWait.begin("for the database of " + STRATEGY)) {
+                if (DurableDatabase.isCreated(properties, database)) {
+                    tables.createForArbiter(database);
+                }
+                if (tables.isArbiterMissingFrom(database)) {
+                    throw refused("it has no table " + tables.prefix() + "RULING",
+                            "Set " + DurableDatabase.PREFIX + ".initialize-schema to always, or create the table by the"
+                                    + " script io/processhub/durability/arbiter-*.sql in the jar of this library",
+                            null);
+                }
+                if (DurableTables.isEmbedded(database)) {
+                    log.warn("the database of {} lives in this JVM, and other members cannot ask it: have one only",
+                            STRATEGY);
+                }
+                return true;
+            }
+            catch (UnsupportedDatabaseException ex) {
+                throw refused(String.valueOf(ex.getMessage()), "Let the DataSource name another database", ex);
+            }
+            catch (DataAccessException | IllegalStateException ex) {
+                log.warn("the database of {} does not answer: no child runs until it does ({})", STRATEGY,
+                        String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
+                return false;
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,165 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.coordination.HubSettings;
+import io.processhub.hazelcast.ClusterSecret;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.StaticChildren;
+import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.hub.MinMembersBarrier;
+import io.processhub.internal.runtime.HostAddress;
+import io.processhub.internal.runtime.MemberDirectory;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.hazelcast.autoconfigure.HazelcastConfigCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+
+/**
+ * The Hazelcast member of all hubs: the application's own if it has one, otherwise one
+ * that nobody else is given.
+ */
+@Configuration(proxyBeanMethods = false)
+public class HazelcastConfiguration {
+
+    /** Bean of the member of our own. */
+    public static final String OWN = "processHubHazelcastInstance";
+
+    private static final Set<String> MORE_THAN_WARNINGS = Set.of("info", "debug", "trace");
+
+    @Bean
+    static HazelcastInitializer processHubHazelcastInitializer() {
+        return new HazelcastInitializer();
+    }
+
+    @Bean
+    OwnMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
+            Joining joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
+            ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
+            Environment environment) {
+        return new OwnMember(() -> start(settings, children, joining, configs, maps, properties, environment,
+                starters.getIfAvailable(() -> HazelcastMember::start)));
+    }
+
+    /** A member of our own, unless the application has an instance. */
+    @Bean(name = OWN, defaultCandidate = false, destroyMethod = "")
+    @ConditionalOnMissingBean(HazelcastInstance.class)
+    HazelcastInstance processHubHazelcastInstance(OwnMember own) {
+        return own.get();
+    }
+
+    /**
+     * Starts only when all settings have been found to be good.
+     * @param configs the application's own configuration, where nothing else has made an
+     * instance of it
+     */
+    private static HazelcastInstance start(ObjectProvider<HubSettings> settings,
+            ObjectProvider<StaticChildren> children, Joining joining, ObjectProvider<Config> configs,
+            ObjectProvider<HubMaps> maps, ObjectProvider<ProcessHubProperties> properties, Environment environment,
+            HazelcastMember.Starter starter) {
+        List<HubSettings> hubs = settings.orderedStream().toList();
+        children.orderedStream().forEach(StaticChildren::specs);
+        Config applications = configs.getIfUnique();
+        if (applications != null) {
+            LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
+            return starter.start(applications);
+        }
+        Config config = complete(joining.config(), maps, properties);
+        if (isToTellAll(environment)) {
+            HazelcastConfigs.tellAll(config);
+        }
+        LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
+        return starter.start(config);
+    }
+
+    @Bean
+    Joining processHubJoining(ProcessHubProperties properties, Environment environment, ListableBeanFactory beans,
+            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
+        return new Joining(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host);
+    }
+
+    @Bean
+    MinMembersBarrier processHubGathering(ProcessHubProperties properties, Joining joining,
+            ObjectProvider<HubNode> nodes, ApplicationContext context) {
+        HubNode any = nodes.stream().findFirst().orElseThrow();
+        if (properties.cluster().secret() != null) {
+            any.requireSecret();
+        }
+        return new MinMembersBarrier(() -> any.hazelcast().getCluster().getMembers().size(),
+                properties.cluster().join().minMembers(), joining.longestWait(),
+                () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT));
+    }
+
+    /** Whether somebody asks for more of Hazelcast's log than warnings. */
+    private static boolean isToTellAll(Environment environment) {
+        Map<String, String> levels = Binder.get(environment)
+            .bind("logging.level", Bindable.mapOf(String.class, String.class))
+            .orElse(Map.of());
+        return levels.entrySet()
+            .stream()
+            .anyMatch((level) -> level.getKey().startsWith("com.hazelcast")
+                    && MORE_THAN_WARNINGS.contains(level.getValue().toLowerCase(Locale.ROOT)));
+    }
+
+    private static Config complete(Config config, ObjectProvider<HubMaps> maps,
+            ObjectProvider<ProcessHubProperties> properties) {
+        maps.orderedStream().forEach((some) -> some.addTo(config));
+        String secret = properties.getObject().cluster().secret();
+        return (secret == null) ? config
+                : Setting.under("processhub.cluster", () -> ClusterSecret.addTo(config, secret));
+    }
+
+    /** Adds to the application's own Hazelcast configuration what hubs need. */
+    @Configuration(proxyBeanMethods = false)
+    public static class Completion {
+
+        /** For configurations that are beans. */
+        @Bean
+        static BeanPostProcessor processHubHazelcastConfigCompletion(ObjectProvider<HubMaps> maps,
+                ObjectProvider<ProcessHubProperties> properties) {
+            return new BeanPostProcessor() {
+
+                @Override
+                public Object postProcessBeforeInitialization(Object bean, String beanName) {
+                    return (bean instanceof Config config)
+                            ? complete(HazelcastConfigs.complete(config), maps, properties) : bean;
+                }
+
+            };
+        }
+
+        /** For configurations that Boot reads from a file. */
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnClass(HazelcastConfigCustomizer.class)
+        static class OfFile {
+
+            @Bean
+            HazelcastConfigCustomizer processHubHazelcastConfigCustomizer(ObjectProvider<HubMaps> maps,
+                    ObjectProvider<ProcessHubProperties> properties) {
+                return (config) -> complete(HazelcastConfigs.complete(config), maps, properties);
+            }
+
+        }
+
+    }
+
+}

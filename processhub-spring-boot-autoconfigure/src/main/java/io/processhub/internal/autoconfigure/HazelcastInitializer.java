@@ -1,0 +1,28 @@
+package io.processhub.internal.autoconfigure;
+
+import io.processhub.hazelcast.HazelcastClock;
+import io.processhub.internal.runtime.HubStartException;
+
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.SpringProperties;
+
+/** Prepares the JVM before any bean can start a Hazelcast instance. */
+final class HazelcastInitializer implements BeanFactoryPostProcessor {
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        String checkpoint = DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME;
+        if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(SpringProperties.getProperty(checkpoint))) {
+            throw new HubStartException(checkpoint
+                    + " is set, but ProcessHub does not support checkpoint and restore (CRaC): the member"
+                    + " would join the cluster before the checkpoint, and every restored copy would have its identity.",
+                    "Remove " + checkpoint + ". To start faster, create an AOT cache in a training run with -D"
+                            + DefaultLifecycleProcessor.EXIT_PROPERTY_NAME + "=onRefresh.",
+                    null);
+        }
+        HazelcastClock.install();
+    }
+
+}

@@ -1,0 +1,16 @@
+package io.processhub.internal.autoconfigure;
+
+import io.processhub.internal.runtime.HubStartException;
+
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Reports what keeps a hub from starting, and what helps. */
+final class HubStartFailureAnalyzer extends AbstractFailureAnalyzer<HubStartException> {
+
+    @Override
+    protected FailureAnalysis analyze(Throwable rootFailure, HubStartException cause) {
+        return new FailureAnalysis(cause.getMessage(), cause.action(), cause);
+    }
+
+}

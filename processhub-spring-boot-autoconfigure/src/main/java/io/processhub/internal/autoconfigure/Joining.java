@@ -1,0 +1,162 @@
+package io.processhub.internal.autoconfigure;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+import com.hazelcast.config.Config;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastDiscovery;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties.Join.Mode;
+import io.processhub.internal.autoconfigure.properties.MemberAddress;
+import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.HostAddress;
+import io.processhub.internal.runtime.MemberDirectory;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.ObjectProvider;
+
+/** How a member of our own finds the others, and where it listens for them. */
+final class Joining {
+
+    /** Instead of an address: let Spring Cloud find it. */
+    static final String FIRST_NON_LOOPBACK = "first-non-loopback";
+
+    private static final Logger log = EscapingLogger.of(Joining.class);
+
+    private static final String PREFIX = "processhub.cluster";
+
+    private static final String NEEDS_COMMONS = "there is no bean of type %s (expected: Spring Cloud Commons, with it"
+            + " switched on, or another value)";
+
+    private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration REGISTRIES_WAIT = Duration.ofMinutes(2);
+
+    private final ClusterProperties properties;
+
+    private final Supplier<String> applicationName;
+
+    private final ObjectProvider<MemberDirectory> directory;
+
+    private final ObjectProvider<HostAddress> host;
+
+    Joining(ClusterProperties properties, Supplier<String> applicationName, ObjectProvider<MemberDirectory> directory,
+            ObjectProvider<HostAddress> host) {
+        this.properties = properties;
+        this.applicationName = applicationName;
+        this.directory = directory;
+        this.host = host;
+    }
+
+    /** A configuration for the member; may be changed before it starts. */
+    Config config() {
+        Mode mode = mode();
+        String address = bindAddress(mode);
+        HazelcastSettings settings = Setting.under(PREFIX,
+                () -> this.properties.toSettings(this.applicationName, toJoin(mode), address));
+        Config config = HazelcastConfigs.of(settings);
+        return switch (mode) {
+            case AUTO -> {
+                tellPorts(settings);
+                yield config;
+            }
+            case SINGLE, TCP -> config;
+            case DISCOVERY_CLIENT -> discover(config, address);
+            case KUBERNETES ->
+                HazelcastDiscovery.inKubernetes(this.properties.join().kubernetes(), this.properties.port(), config);
+        };
+    }
+
+    /**
+     * How long to wait for the others. With its own settings Eureka shows a new instance
+     * after up to a minute: its server looks for news every 30 s, and so do its clients.
+     */
+    Duration longestWait() {
+        Duration set = this.properties.join().maxWait();
+        return (set != null) ? set : (mode() == Mode.DISCOVERY_CLIENT) ? REGISTRIES_WAIT : USUAL_WAIT;
+    }
+
+    /** What is set, or what auto stands for here. */
+    private Mode mode() {
+        ClusterProperties.Join join = this.properties.join();
+        if (join.mode() != Mode.AUTO) {
+            return join.mode();
+        }
+        if (!join.members().isEmpty()) {
+            return Mode.TCP;
+        }
+        if (!join.kubernetes().isEmpty()) {
+            return Mode.KUBERNETES;
+        }
+        MemberDirectory found = this.directory.getIfUnique();
+        return (found != null && found.listsThisApplication()) ? Mode.DISCOVERY_CLIENT : Mode.AUTO;
+    }
+
+    private static HazelcastSettings.Join toJoin(Mode mode) {
+        return switch (mode) {
+            case AUTO -> HazelcastSettings.Join.AUTO;
+            case SINGLE -> HazelcastSettings.Join.SINGLE;
+            case TCP -> HazelcastSettings.Join.TCP;
+            case DISCOVERY_CLIENT -> HazelcastSettings.Join.DIRECTORY;
+            case KUBERNETES -> HazelcastSettings.Join.KUBERNETES;
+        };
+    }
+
+    /** Whoever starts a second member with a port far away would wait for it in vain. */
+    private static void tellPorts(HazelcastSettings settings) {
+        if (!settings.hasUsualPort()) {
+            log.info(
+                    "members are looked for on the ports {} to {} of {} only: one of this cluster on another port is not"
+                            + " found, and runs the same children; processhub.cluster.port should be the same for all",
+                    settings.port(), settings.port() + settings.portCount() - 1, settings.bindAddress());
+        }
+    }
+
+    private Config discover(Config config, String address) {
+        MemberDirectory found = this.directory.getIfUnique();
+        if (found == null) {
+            throw Setting.invalid(PREFIX + ".join.mode", "discovery-client",
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"), null);
+        }
+        log.info("members are found through {}{}", found,
+                isLoopback(address) ? "; this one listens on " + address + ", which other machines do not reach" : "");
+        return HazelcastDiscovery.by(found, config);
+    }
+
+    private String bindAddress(Mode mode) {
+        if (this.properties.bindAddress().equals(FIRST_NON_LOOPBACK)) {
+            return nonLoopback();
+        }
+        String address = MemberAddress.resolved(this.properties.bindAddress());
+        if (mode == Mode.KUBERNETES && isLoopback(address)) {
+            throw Setting.invalid(PREFIX + ".bind-address", address,
+                    address + " (expected: an address that other pods reach, such as that of this pod, or "
+                            + FIRST_NON_LOOPBACK + ")",
+                    null);
+        }
+        return address;
+    }
+
+    private String nonLoopback() {
+        HostAddress found = this.host.getIfUnique();
+        if (found == null) {
+            throw Setting.invalid(PREFIX + ".bind-address", FIRST_NON_LOOPBACK,
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.commons.util.InetUtils"), null);
+        }
+        return found.find();
+    }
+
+    private static boolean isLoopback(String address) {
+        try {
+            return InetAddress.ofLiteral(address).isLoopbackAddress();
+        }
+        catch (IllegalArgumentException ex) {
+            return false;
+        }
+    }
+
+}

@@ -1,0 +1,33 @@
+package io.processhub.internal.autoconfigure;
+
+import com.hazelcast.instance.BuildInfoProvider;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.core.annotation.Order;
+
+/**
+ * Explains a missing class or method of Hazelcast, which usually means that the build has
+ * chosen an unsupported version. Runs before Boot's own analyzers, which report where a
+ * class comes from but not which versions work.
+ */
+@Order(0)
+final class OldHazelcastFailureAnalyzer extends AbstractFailureAnalyzer<LinkageError> {
+
+    @Override
+    protected @Nullable FailureAnalysis analyze(Throwable rootFailure, LinkageError cause) {
+        String missing = String.valueOf(cause.getMessage());
+        return missing.replace('/', '.').contains("com.hazelcast.") ? analysis(missing, cause) : null;
+    }
+
+    private static FailureAnalysis analysis(String missing, LinkageError cause) {
+        return new FailureAnalysis(
+                "Hazelcast " + BuildInfoProvider.getBuildInfo().getVersion()
+                        + " is on the class path, which lacks something that is used: " + missing,
+                "Use Hazelcast 5.5 to 5.7: either the version that Spring Boot manages, or one that the build sets (with"
+                        + " Spring Boot's Maven parent: <hazelcast.version>5.7.0</hazelcast.version>). All members must run the same major and minor version.",
+                cause);
+    }
+
+}

@@ -1,0 +1,64 @@
+package io.processhub.internal.autoconfigure;
+
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Ends the start with one sentence where Spring Boot or Java are older than this library
+ * needs, before its classes are looked for and not found. Uses only what Boot 3 has too,
+ * and is compiled for Java 17 (see pom.xml).
+ */
+final class OldPlatform implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+
+    private static final int JAVA = 25;
+
+    private static final int MAJOR = 4;
+
+    private static final int MINOR = 1;
+
+    @Override
+    public void initialize(ConfigurableApplicationContext context) {
+        check(SpringBootVersion.getVersion(), Runtime.version().feature());
+    }
+
+    static void check(String boot, int java) {
+        String[] numbers = boot.split("[^0-9]+");
+        int major = Integer.parseInt(numbers[0]);
+        if (major < MAJOR || (major == MAJOR && Integer.parseInt(numbers[1]) < MINOR)) {
+            throw new Refusal("ProcessHub needs Spring Boot " + MAJOR + "." + MINOR + " or later; this is Spring Boot "
+                    + boot + ".", "Let the build of the application use a later Spring Boot.");
+        }
+        if (java < JAVA) {
+            throw new Refusal("ProcessHub needs Java " + JAVA + " or later; this is Java " + java + ".",
+                    "Run the application on a later JDK.");
+        }
+    }
+
+    /** Something is too old. */
+    static final class Refusal extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final String action;
+
+        Refusal(String message, String action) {
+            super(message);
+            this.action = action;
+        }
+
+    }
+
+    /** Prints it without a stack trace. */
+    static final class Analyzer extends AbstractFailureAnalyzer<Refusal> {
+
+        @Override
+        protected FailureAnalysis analyze(Throwable rootFailure, Refusal cause) {
+            return new FailureAnalysis(cause.getMessage(), cause.action, cause);
+        }
+
+    }
+
+}

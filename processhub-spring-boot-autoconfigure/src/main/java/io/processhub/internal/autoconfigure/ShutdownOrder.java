@@ -1,0 +1,122 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.event.EventRelay;
+import io.processhub.internal.event.Hooks;
+import io.processhub.internal.hub.HubLifecycle;
+import io.processhub.runtime.DurableStates;
+import io.processhub.runtime.RegistryStore;
+
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Finishes the background work of the hubs while the application's beans are still
+ * usable. Hooks and listeners receive their last events asynchronously, and Hazelcast
+ * writes the last checkpoints when its member shuts down. Spring cannot derive an order
+ * for either, because the beans involved are looked up rather than injected.
+ */
+public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
+
+    /**
+     * After the hubs and the web server have stopped, and before plain {@code Lifecycle}
+     * beans such as the one that suspends a connection pool.
+     */
+    private static final int PHASE = 1;
+
+    private final ConfigurableApplicationContext context;
+
+    private final ConfigurableListableBeanFactory beans;
+
+    private String name = "";
+
+    private volatile boolean started;
+
+    ShutdownOrder(ConfigurableApplicationContext context) {
+        this.context = context;
+        this.beans = context.getBeanFactory();
+    }
+
+    @Override
+    public void setBeanName(String name) {
+        this.name = name;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+
+    @Override
+    public void start() {
+        this.started = true;
+        if (!isDurable()) {
+            return;
+        }
+        // Include every DataSource: a proxy or a router may resolve its target lazily.
+        Set<String> database = new LinkedHashSet<>();
+        namesOf(DataSource.class).forEach((dataSource) -> addWithDependencies(dataSource, database));
+        List<String> writers = namesOf(HazelcastInstance.class, OwnMember.class, RegistryStore.class,
+                DurableStates.class);
+        // Spring stops and destroys a bean only after those that depend on it.
+        dependOn(database, writers);
+        dependOn(namesOf(TestRows.class), writers);
+        dependOn(database, List.of(this.name));
+        dependOn(List.of(this.name), namesOf(HubLifecycle.class));
+    }
+
+    private void addWithDependencies(String bean, Set<String> names) {
+        if (names.add(bean)) {
+            Stream.of(this.beans.getDependenciesForBean(bean)).forEach((other) -> addWithDependencies(other, names));
+        }
+    }
+
+    private void dependOn(Collection<String> dependencies, List<String> dependents) {
+        dependencies.forEach((dependency) -> dependents
+            .forEach((dependent) -> this.beans.registerDependentBean(dependency, dependent)));
+    }
+
+    /** Stays running when the context is only paused, so that it sees the close. */
+    @Override
+    public boolean isRunning() {
+        return this.started;
+    }
+
+    @Override
+    public void stop() {
+        if (!this.context.isClosed()) {
+            return;
+        }
+        instancesOf(Hooks.class).forEach(Hooks::close);
+        instancesOf(EventRelay.class).forEach(EventRelay::destroy);
+        if (isDurable()) {
+            // An instance that the application owns is still needed by its other beans.
+            instancesOf(OwnMember.class).forEach(OwnMember::destroy);
+        }
+    }
+
+    private boolean isDurable() {
+        return !namesOf(DurableStores.class).isEmpty();
+    }
+
+    private List<String> namesOf(Class<?>... types) {
+        return Stream.of(types)
+            .flatMap((type) -> Stream.of(this.beans.getBeanNamesForType(type, true, false)))
+            .toList();
+    }
+
+    private <T> Collection<T> instancesOf(Class<T> type) {
+        return this.beans.getBeansOfType(type, false, false).values();
+    }
+
+}

@@ -1,0 +1,109 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+
+/**
+ * Gives the hubs of a test their own rows in a database that a running application may
+ * also use. The rows are deleted after the test. Internal to the test support, not for
+ * use by applications.
+ */
+public final class TestRows implements DisposableBean {
+
+    private static final String BEAN_NAME = "processHubTestRows";
+
+    private static final Logger log = EscapingLogger.of(TestRows.class);
+
+    private final String suffix;
+
+    private final boolean includesChildren;
+
+    private final BooleanSupplier clusterEnded;
+
+    private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();
+
+    private TestRows(UUID cluster, boolean includesChildren, BooleanSupplier clusterEnded) {
+        this.suffix = "@test-" + cluster;
+        this.includesChildren = includesChildren;
+        this.clusterEnded = clusterEnded;
+    }
+
+    /** Isolate the arbiter and the durable children of a context that is alone. */
+    public static void isolate(ConfigurableListableBeanFactory beans) {
+        new TestRows(UUID.randomUUID(), true, () -> true).register(beans);
+    }
+
+    /**
+     * Isolate the arbiter of one member of a test cluster. Durable children keep their
+     * rows, so that a test can start a second cluster on them.
+     * @param cluster the same for all members
+     * @param clusterEnded whether the row may be deleted when this context closes
+     */
+    public static void isolateArbiter(ConfigurableListableBeanFactory beans, UUID cluster,
+            BooleanSupplier clusterEnded) {
+        new TestRows(cluster, false, clusterEnded).register(beans);
+    }
+
+    private void register(ConfigurableListableBeanFactory beans) {
+        beans.registerSingleton(BEAN_NAME, this);
+        if (beans instanceof DefaultSingletonBeanRegistry singletons) {
+            singletons.registerDisposableBean(BEAN_NAME, this);
+        }
+        for (String dataSource : beans.getBeanNamesForType(DataSource.class, true, false)) {
+            beans.registerDependentBean(dataSource, BEAN_NAME);
+        }
+    }
+
+    /** Return the {@code hub_id} of the arbiter's row. */
+    static String idForArbiter(String hubId, DataSource database, DurableTables tables, ListableBeanFactory beans) {
+        TestRows test = beans.getBeanProvider(TestRows.class).getIfAvailable();
+        if (test == null) {
+            return hubId;
+        }
+        String id = hubId + test.suffix;
+        test.cleanups.add(() -> tables.deleteArbiterRow(database, id));
+        return id;
+    }
+
+    /**
+     * Return the {@code hub_id} of durable children. No other process can use an
+     * in-memory database, so a test sees the rows that it puts there itself.
+     */
+    static String idForChildren(String hubId, DataSource database, DurableTables tables, ListableBeanFactory beans) {
+        TestRows test = beans.getBeanProvider(TestRows.class).getIfAvailable();
+        if (test == null || !test.includesChildren || DurableTables.isEmbedded(database)) {
+            return hubId;
+        }
+        String id = hubId + test.suffix;
+        test.cleanups.add(() -> tables.deleteChildren(database, id));
+        return id;
+    }
+
+    @Override
+    public void destroy() {
+        if (!this.clusterEnded.getAsBoolean()) {
+            return;
+        }
+        try {
+            this.cleanups.forEach(Runnable::run);
+        }
+        catch (RuntimeException ex) {
+            log.warn("Failed to delete the rows of a test. They are unused, and their hub_id ends with '{}': {}",
+                    this.suffix, ex.toString());
+        }
+    }
+
+}

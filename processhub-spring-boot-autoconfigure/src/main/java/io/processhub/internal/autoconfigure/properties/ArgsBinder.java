@@ -1,0 +1,122 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.util.Arrays;
+import java.util.List;
+
+import io.processhub.internal.runtime.Suggestion;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.BeanInstantiationException;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Binds arguments of children as Boot binds its own settings; a misspelt one is an error.
+ */
+final class ArgsBinder {
+
+    private final Binder binder;
+
+    ArgsBinder(Binder binder) {
+        this.binder = binder;
+    }
+
+    /**
+     * Binds the arguments of one child.
+     * @param name property under which they stand
+     * @param type what they bind to; a record is made even if nothing is set, of its
+     * defaults
+     * @return null if nothing is set, unless the type is a record
+     * @throws RuntimeException one that Boot reports with property, value, file and line
+     */
+    @Nullable Object bind(String name, ResolvableType type) {
+        Class<?> raw = type.resolve(Object.class);
+        Bindable<Object> target = Bindable.of((raw == Void.class) ? ResolvableType.forClass(Object.class) : type);
+        BindHandler strict = new NoUnboundElementsBindHandler(StrictValueBindHandler.ofArgs(BindHandler.DEFAULT));
+        try {
+            return raw.isRecord() ? this.binder.bindOrCreate(name, target, strict)
+                    : this.binder.bind(name, target, strict).orElse(null);
+        }
+        catch (BindException ex) {
+            throw refused(ex, name, type);
+        }
+    }
+
+    /**
+     * What Boot cannot know to be about arguments is told as such; it knows what to say
+     * of all else.
+     */
+    private static RuntimeException refused(BindException failure, String name, ResolvableType type) {
+        if (failure.getCause() instanceof InvalidConfigurationPropertyValueException misread) {
+            return misread;
+        }
+        if (failure.getCause() instanceof UnboundConfigurationPropertiesException unbound) {
+            return unknown(unbound.getUnboundProperties().iterator().next(), ConfigurationPropertyName.of(name), type);
+        }
+        Throwable cause = failure;
+        while (cause != null && !(cause instanceof BeanInstantiationException)) {
+            cause = cause.getCause();
+        }
+        return (cause != null && cause.getCause() instanceof IllegalArgumentException refusal)
+                ? Setting.invalid(failure.getName().toString(), refusal) : failure;
+    }
+
+    /**
+     * Finds the first part of the name that is unknown, in the arguments or in what is in
+     * them.
+     */
+    private static RuntimeException unknown(ConfigurationProperty property, ConfigurationPropertyName args,
+            ResolvableType type) {
+        ConfigurationPropertyName path = property.getName();
+        ResolvableType owner = type;
+        int at = args.getNumberOfElements();
+        ResolvableType part = part(owner, path.getElement(at, Form.UNIFORM));
+        while (part != ResolvableType.NONE && at < path.getNumberOfElements() - 1) {
+            owner = part;
+            at++;
+            part = part(owner, path.getElement(at, Form.UNIFORM));
+        }
+        return unknown(property, path.getElement(at, Form.UNIFORM), owner.toClass());
+    }
+
+    private static ResolvableType part(ResolvableType owner, String name) {
+        if (!owner.toClass().isRecord()) {
+            return owner.hasGenerics() ? owner.getGeneric(owner.getGenerics().length - 1) : ResolvableType.NONE;
+        }
+        return Arrays.stream(owner.toClass().getRecordComponents())
+            .filter((component) -> component.getName().equalsIgnoreCase(name))
+            .findFirst()
+            .map((component) -> ResolvableType.forType(component.getGenericType(), owner))
+            .orElse(ResolvableType.NONE);
+    }
+
+    private static RuntimeException unknown(ConfigurationProperty property, String name, Class<?> type) {
+        if (!type.isRecord()) {
+            return Setting.invalid(property.getName().toString(), property.getValue(),
+                    (type == Void.class) ? "The child type takes no arguments."
+                            : type.isInterface()
+                                    ? type.getSimpleName() + " is an interface, of which Spring Boot makes nothing"
+                                            + " (expected: a record, or a start in code)"
+                                    : type.getSimpleName() + " has no such property.",
+                    null);
+        }
+        List<String> known = Arrays.stream(type.getRecordComponents())
+            .map((component) -> DataObjectPropertyName.toDashedForm(component.getName()))
+            .toList();
+        return Setting.invalid(property.getName().toString(), property.getValue(),
+                type.getSimpleName() + " has no property '" + name + "' (expected: one of " + known + ")"
+                        + Suggestion.didYouMean(name, known),
+                null);
+    }
+
+}

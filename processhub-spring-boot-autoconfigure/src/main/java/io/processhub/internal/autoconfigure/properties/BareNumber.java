@@ -1,0 +1,84 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DataSizeUnit;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.convert.DurationUnit;
+
+/**
+ * Numbers without a unit. Spring Boot counts milliseconds and bytes; whoever writes 60 or
+ * 10 mostly means seconds and megabytes. What can only be meant as Boot has it stays.
+ */
+final class BareNumber {
+
+    private static final Pattern NUMBER = Pattern.compile("\\+?\\d{1,18}");
+
+    /** Minutes and hours as people write them who count seconds. */
+    private static final Set<Long> ROUND_SECONDS = Set.of(600L, 900L, 1200L, 1800L, 3600L, 7200L, 14_400L, 86_400L);
+
+    private static final long LEAST_SIZE = 1000;
+
+    /** Times that are usually longer are not set to less. */
+    private static final long LEAST_OF_LONG_ONES = 500;
+
+    private static final long LEAST_OF_OTHERS = 100;
+
+    private BareNumber() {
+    }
+
+    /**
+     * Whether a time was typed without a unit, and is meant in milliseconds.
+     * @throws IllegalArgumentException if it was, and cannot be meant so
+     */
+    static boolean isTime(String typed, Bindable<?> target) {
+        if (!isNumber(typed) || target.getAnnotation(DurationUnit.class) != null) {
+            return false;
+        }
+        if (!canBeMillis(Long.parseLong(typed), usual(target))) {
+            throw new IllegalArgumentException(
+                    typed + " without a unit is " + typed + " ms (expected: a unit, such as " + typed + "s)");
+        }
+        return true;
+    }
+
+    private static boolean canBeMillis(long number, @Nullable Duration usual) {
+        if (usual != null && usual.toSeconds() <= 1) {
+            return number >= usual.toMillis() / 10;
+        }
+        return number >= ((usual != null) ? LEAST_OF_LONG_ONES : LEAST_OF_OTHERS) && !ROUND_SECONDS.contains(number)
+                && (number % 60 != 0 || number >= LEAST_OF_LONG_ONES);
+    }
+
+    private static @Nullable Duration usual(Bindable<?> target) {
+        DefaultValue value = target.getAnnotation(DefaultValue.class);
+        return (value != null) ? DurationStyle.detectAndParse(value.value()[0]) : null;
+    }
+
+    /**
+     * Whether a size was typed without a unit, and is meant in bytes.
+     * @throws IllegalArgumentException if it was, and cannot be meant so
+     */
+    static boolean isSize(String typed, Bindable<?> target) {
+        if (!isNumber(typed) || target.getAnnotation(DataSizeUnit.class) != null) {
+            return false;
+        }
+        if (Long.parseLong(typed) < LEAST_SIZE) {
+            throw new IllegalArgumentException(
+                    typed + " without a unit is " + typed + " bytes (expected: a unit, such as " + typed + "MB)");
+        }
+        return true;
+    }
+
+    /** Nothing is nothing in each unit. */
+    private static boolean isNumber(String typed) {
+        return NUMBER.matcher(typed).matches() && Long.parseLong(typed) != 0;
+    }
+
+}

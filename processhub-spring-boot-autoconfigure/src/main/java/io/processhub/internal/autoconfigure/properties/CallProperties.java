@@ -1,0 +1,43 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.time.Duration;
+
+import io.processhub.internal.child.ExecutionSettings;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * How calls to children are queued and executed.
+ *
+ * @param maxQueuedSize Total size of the calls that may wait for the children of a hub on
+ * this member. An eighth of the maximum heap if not set.
+ * @param maxQueuedSizePerChild Total size of the calls that may wait for one child. A
+ * quarter of max-queued-size if not set.
+ * @param blockedAfter Time after which a call or lifecycle callback that has not returned
+ * is reported as blocked.
+ * @param onBlocked What happens to a blocked call in addition to the report.
+ * @param propagateAuthentication Whether a call carries the name and authorities of its
+ * Spring Security caller. Credentials are never propagated.
+ */
+public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSize maxQueuedSizePerChild,
+        @DefaultValue("10s") Duration blockedAfter, @DefaultValue("report") ExecutionSettings.OnBlocked onBlocked,
+        @DefaultValue("false") boolean propagateAuthentication) {
+
+    private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
+
+    ExecutionSettings toSettings(boolean addCarriers) {
+        if (this.propagateAuthentication && !ClassUtils.isPresent(SECURITY, getClass().getClassLoader())) {
+            throw new IllegalArgumentException(
+                    "propagate-authentication: true (expected: false, because Spring Security is not on the class path)");
+        }
+        long total = (this.maxQueuedSize != null) ? this.maxQueuedSize.toBytes() : ExecutionSettings.HEAP_SHARE;
+        long perChild = (this.maxQueuedSizePerChild != null) ? this.maxQueuedSizePerChild.toBytes()
+                : Math.max(1, total / 4);
+        return new ExecutionSettings(total, perChild, this.blockedAfter, this.onBlocked, this.propagateAuthentication,
+                addCarriers);
+    }
+
+}

@@ -1,0 +1,105 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Environment;
+
+/**
+ * Finds names of labels, hubs and the like that would not stay as they were typed: Spring
+ * Boot leaves out whatever is no letter from A to Z, digit or dash, unless the name is in
+ * brackets, and takes names for the same that differ in case and dashes only.
+ */
+final class MapKeys {
+
+    private static final Set<String> OURS = Stream
+        .concat(Stream.of("hubs"),
+                Arrays.stream(ProcessHubProperties.class.getRecordComponents())
+                    .map((component) -> component.getName().toLowerCase(Locale.ROOT)))
+        .collect(Collectors.toUnmodifiableSet());
+
+    /** A part of a name, outside of brackets, with a character that is left out. */
+    private static final Pattern LOSSY = Pattern.compile("(?:^|[.\\]])([^.\\[\\]]*[^\\p{Alnum}._\\[\\]-][^.\\[\\]]*)");
+
+    private static final Pattern IN_BRACKETS = Pattern.compile("\\[[^\\]]*]");
+
+    private static final Pattern TRUTH = Pattern.compile(".*\\[(true|false)].*");
+
+    private final EnumerablePropertySource<?> source;
+
+    /** Names as they were typed, by what they are to Spring Boot. */
+    private final Map<ConfigurationPropertyName, String> spellings = new HashMap<>();
+
+    private final Map<ConfigurationPropertyName, String> hubs = new HashMap<>();
+
+    private MapKeys(EnumerablePropertySource<?> source) {
+        this.source = source;
+    }
+
+    /**
+     * Looks at the names of all settings of the hub.
+     * @throws RuntimeException one that Boot reports with property, value, file and line
+     */
+    static void requireWhole(Environment environment) {
+        ConfigurationPropertySources.get(environment).forEach((source) -> {
+            if (source.getUnderlyingSource() instanceof EnumerablePropertySource<?> listed) {
+                MapKeys keys = new MapKeys(listed);
+                Arrays.stream(listed.getPropertyNames()).forEach(keys::require);
+            }
+        });
+    }
+
+    private void require(String typed) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(typed, '.');
+        if (!HubScopedPropertySource.FLAT.isAncestorOf(name) || !OURS.contains(name.getElement(1, Form.UNIFORM))) {
+            return;
+        }
+        Matcher lossy = LOSSY.matcher(IN_BRACKETS.matcher(typed).replaceAll("[]"));
+        if (lossy.find()) {
+            throw refused(typed, "Spring Boot leaves out characters of '" + lossy.group(1)
+                    + "' (expected: brackets around the name, \"[" + lossy.group(1) + "]\")");
+        }
+        Matcher truth = TRUTH.matcher(typed);
+        if (truth.matches()) {
+            throw refused(typed,
+                    "YAML takes the name for " + truth.group(1) + " (expected: quotes around it, as in \"NO\")");
+        }
+        try {
+            LegibleText.requireEncoding(typed);
+        }
+        catch (IllegalArgumentException ex) {
+            throw refused(typed, String.valueOf(ex.getMessage()));
+        }
+        int hub = HubNames.HUBS.getNumberOfElements();
+        if (HubNames.HUBS.isAncestorOf(name) && !name.isNumericIndex(hub)) {
+            requireOneSpelling(this.hubs, typed, name.chop(hub + 1), name.getElement(hub, Form.ORIGINAL));
+        }
+        requireOneSpelling(this.spellings, typed, name, typed);
+    }
+
+    private void requireOneSpelling(Map<ConfigurationPropertyName, String> known, String typed,
+            ConfigurationPropertyName name, String spelling) {
+        String other = known.putIfAbsent(name, spelling);
+        if (other != null && !other.equals(spelling)) {
+            throw refused(typed, "'" + other + "' and '" + spelling
+                    + "' are one name to Spring Boot (expected: names that differ in more than case and dashes)");
+        }
+    }
+
+    private RuntimeException refused(String typed, String reason) {
+        return Setting.invalid(typed, Objects.toString(this.source.getProperty(typed), ""), reason, null);
+    }
+
+}

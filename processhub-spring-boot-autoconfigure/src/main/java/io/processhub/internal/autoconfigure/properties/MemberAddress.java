@@ -1,0 +1,79 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Addresses of members as people write them. */
+public final class MemberAddress {
+
+    private static final int LAST_PORT = 65_535;
+
+    /** Hazelcast knows ranges, such as {@code 10.1.*.*} and {@code 10.1.1.1-7}. */
+    private static final Pattern RANGE = Pattern.compile("[0-9.]*[*-][0-9.*-]*");
+
+    private static final Pattern HOST = Pattern.compile("([\\p{Alnum}._*-]+|\\[[0-9A-Fa-f:.%]+])(?::(.*))?");
+
+    private MemberAddress() {
+    }
+
+    /** Whether others could be found there: a host, mostly with a port. */
+    public static boolean isRemote(String address) {
+        Matcher parts = HOST.matcher(address);
+        return parts.matches() && (parts.group(2) == null || isPort(parts.group(2))) || isLiteral(address);
+    }
+
+    private static boolean isPort(String text) {
+        return text.matches("\\d{1,5}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= LAST_PORT;
+    }
+
+    /** Whether this member could listen there. */
+    static boolean isHere(String address) {
+        if (isRange(address)) {
+            return true;
+        }
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(address))) {
+            return !socket.getInetAddress().isAnyLocalAddress();
+        }
+        catch (IllegalArgumentException | IOException ex) {
+            return false;
+        }
+    }
+
+    /**
+     * The address of this machine that a name such as {@code localhost} stands for;
+     * whatever is none stays as it is.
+     */
+    public static String resolved(String address) {
+        if (!isRange(address) && !isLiteral(address)) {
+            try {
+                for (InetAddress found : InetAddress.getAllByName(address)) {
+                    if (isHere(found.getHostAddress())) {
+                        return found.getHostAddress();
+                    }
+                }
+            }
+            catch (UnknownHostException ex) {
+                // whoever needs it says so
+            }
+        }
+        return address;
+    }
+
+    private static boolean isRange(String address) {
+        return RANGE.matcher(address).matches();
+    }
+
+    private static boolean isLiteral(String address) {
+        try {
+            return !InetAddress.ofLiteral(address).getHostAddress().isEmpty();
+        }
+        catch (IllegalArgumentException ex) {
+            return false;
+        }
+    }
+
+}

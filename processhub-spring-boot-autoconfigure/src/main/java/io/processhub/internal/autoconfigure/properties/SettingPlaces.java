@@ -1,0 +1,90 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+import io.processhub.hazelcast.HazelcastDiscovery;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.core.ResolvableType;
+
+/** Where settings belong that somebody has put elsewhere. */
+final class SettingPlaces {
+
+    /** Its keys are Hazelcast's. */
+    static final ConfigurationPropertyName KUBERNETES = ConfigurationPropertyName
+        .of("processhub.cluster.join.kubernetes");
+
+    private static final Map<String, List<String>> STRATEGIES = Map.of("processhub.distribution.strategy",
+            DistributionProperties.BUILT_IN, "processhub.redundancy.strategy", RedundancyProperties.BUILT_IN,
+            "processhub.migration.strategy", MigrationProperties.BUILT_IN, "processhub.synchronization.strategy",
+            ProcessHubProperties.Synchronization.BUILT_IN, "processhub.partition-tolerance.strategy",
+            PartitionToleranceProperties.BUILT_IN);
+
+    /** Those that have names or numbers of their own below them. */
+    private static final Pattern OPEN = Pattern
+        .compile("processhub(hubs|primary|children|clusterlabels|clusterjoin(members|kubernetes))");
+
+    private SettingPlaces() {
+    }
+
+    /**
+     * Full names of the settings whose last part is this one; of several strategies, the
+     * one that may have the value.
+     * @param element part of a name, without dashes and in lower case
+     */
+    static List<String> of(String element, @Nullable Object value) {
+        List<String> found = all().stream()
+            .filter((name) -> name.getLastElement(Form.UNIFORM).equals(element))
+            .map(ConfigurationPropertyName::toString)
+            .toList();
+        List<String> fitting = found.stream()
+            .filter((place) -> STRATEGIES.getOrDefault(place, List.of()).contains(String.valueOf(value)))
+            .toList();
+        return fitting.isEmpty() ? found : fitting;
+    }
+
+    /**
+     * Whether the hub reads a setting of this name. In a variable of the environment each
+     * word is a part of the name.
+     */
+    static boolean isRead(ConfigurationPropertyName name) {
+        String typed = letters(name);
+        return OPEN.matcher(typed).lookingAt() || all().stream().map(SettingPlaces::letters).anyMatch(typed::equals);
+    }
+
+    private static String letters(ConfigurationPropertyName name) {
+        return name.toString().replaceAll("[^a-z0-9]", "");
+    }
+
+    /** All settings of an only hub, and the groups that they are in. */
+    static List<ConfigurationPropertyName> all() {
+        List<ConfigurationPropertyName> all = new ArrayList<>();
+        look(ProcessHubProperties.class, HubScopedPropertySource.FLAT, all);
+        HazelcastDiscovery.kubernetesProperties().forEach((key) -> all.add(KUBERNETES.append(key)));
+        return all;
+    }
+
+    private static void look(Class<?> group, ConfigurationPropertyName under, List<ConfigurationPropertyName> all) {
+        for (RecordComponent component : group.getRecordComponents()) {
+            ConfigurationPropertyName name = under.append(DataObjectPropertyName.toDashedForm(component.getName()));
+            all.add(name);
+            ResolvableType type = ResolvableType.forMethodReturnType(component.getAccessor());
+            boolean isList = type.toClass() == List.class;
+            Class<?> part = isList ? type.getGeneric().toClass() : type.toClass();
+            if (part.isRecord()) {
+                look(part, isList ? name.append("[0]") : name, all);
+            }
+        }
+        if (group == ProcessHubProperties.Child.class) {
+            all.add(under.append(HubKeys.ARGS));
+        }
+    }
+
+}

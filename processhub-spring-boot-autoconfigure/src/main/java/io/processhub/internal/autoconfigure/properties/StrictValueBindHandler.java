@@ -1,0 +1,161 @@
+package io.processhub.internal.autoconfigure.properties;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Finds settings of the hub that would be taken for something else than was typed, from
+ * wherever they come: times without a unit, text in quotes or in a wrong encoding, and
+ * what YAML makes of {@code NO}. Leaves out blanks around text.
+ */
+public final class StrictValueBindHandler extends AbstractBindHandler {
+
+    private static final Logger log = EscapingLogger.of(StrictValueBindHandler.class);
+
+    /** Where people write what they like. */
+    private static final List<ConfigurationPropertyName> FREE = Stream
+        .of("processhub.children", "processhub.cluster.labels")
+        .map(ConfigurationPropertyName::of)
+        .toList();
+
+    private static final String HIDDEN = "******";
+
+    private static final String SECRET_ALONE = "quotes, or characters in another encoding would be a part of it"
+            + " (expected: the secret alone)";
+
+    private final boolean ofApplication;
+
+    private StrictValueBindHandler(BindHandler parent, boolean ofApplication) {
+        super(parent);
+        this.ofApplication = ofApplication;
+    }
+
+    /** For settings of the hub; those of others are left alone. */
+    public static BindHandler ofHub(BindHandler parent) {
+        return new StrictValueBindHandler(parent, false);
+    }
+
+    /** For arguments of children: blanks and quotes are the application's affair. */
+    static BindHandler ofArgs(BindHandler parent) {
+        return new StrictValueBindHandler(parent, true);
+    }
+
+    @Override
+    public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+            Object result) {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        Object read = (property != null && HubScopedPropertySource.FLAT.isAncestorOf(name) && isOf(property, name))
+                ? read(property, name, target, context, result) : result;
+        return super.onSuccess(name, target, context, read);
+    }
+
+    /** Whatever could not be read may have had quotes or a comment. */
+    @Override
+    public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
+            Exception error) throws Exception {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property != null && HubScopedPropertySource.FLAT.isAncestorOf(name) && isOf(property, name)
+                && property.getValue() instanceof CharSequence text) {
+            check(property, () -> legible(property, name, text.toString()));
+        }
+        return super.onFailure(name, target, context, error);
+    }
+
+    /**
+     * The context still has the property that was read last. One of several hubs sees its
+     * settings under other names.
+     */
+    private static boolean isOf(ConfigurationProperty property, ConfigurationPropertyName name) {
+        return property.getName().getLastElement(Form.UNIFORM).equals(name.getLastElement(Form.UNIFORM));
+    }
+
+    private Object read(ConfigurationProperty property, ConfigurationPropertyName name, Bindable<?> target,
+            BindContext context, Object result) {
+        return check(property, () -> switch (result) {
+            case String text -> text(property, name, text);
+            case Integer number -> {
+                YamlScalar.requireDecimal(property);
+                yield number;
+            }
+            case Collection<?> list -> {
+                YamlScalar.requireAsTyped(property);
+                if (property.getValue() instanceof CharSequence text) {
+                    text(property, name, text.toString());
+                }
+                yield list;
+            }
+            case Duration time -> {
+                YamlScalar.requireAsTyped(property);
+                if (BareNumber.isTime(typed(name, context), target)) {
+                    log.info("{} has no unit: {} is read as {} ms", property.getName(), property.getValue(),
+                            time.toMillis());
+                }
+                yield time;
+            }
+            case DataSize size -> {
+                YamlScalar.requireAsTyped(property);
+                if (BareNumber.isSize(typed(name, context), target)) {
+                    log.info("{} has no unit: {} is read as {} bytes", property.getName(), property.getValue(),
+                            size.toBytes());
+                }
+                yield size;
+            }
+            default -> result;
+        });
+    }
+
+    /** What is wrong with a secret does not repeat it. */
+    private static <T> T check(ConfigurationProperty property, Supplier<T> reading) {
+        try {
+            return reading.get();
+        }
+        catch (IllegalArgumentException ex) {
+            boolean secret = isSecret(property);
+            throw Setting.invalid(property.getName().toString(), secret ? HIDDEN : property.getValue(),
+                    secret ? SECRET_ALONE : ex.getMessage(), secret ? null : ex);
+        }
+    }
+
+    private String text(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
+        YamlScalar.requireAsTyped(property);
+        if (this.ofApplication) {
+            LegibleText.requireEncoding(text);
+            return text;
+        }
+        return legible(property, name, text);
+    }
+
+    private static String legible(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
+        // a secret may have any text
+        if (!YamlScalar.isSourceOf(property) && !isSecret(property)) {
+            LegibleText.requireNoComment(text, FREE.stream().anyMatch((part) -> part.isAncestorOf(name)));
+        }
+        return LegibleText.of(text);
+    }
+
+    private static boolean isSecret(ConfigurationProperty property) {
+        return property.getName().getLastElement(Form.UNIFORM).equals(HubKeys.SECRET);
+    }
+
+    /** With placeholders resolved. */
+    private static String typed(ConfigurationPropertyName name, BindContext context) {
+        return context.getBinder().bind(name, Bindable.of(String.class)).orElse("").strip();
+    }
+
+}

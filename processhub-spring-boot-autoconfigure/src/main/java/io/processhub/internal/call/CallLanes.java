@@ -1,0 +1,212 @@
+package io.processhub.internal.call;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.internal.child.CallReplies;
+import io.processhub.internal.child.CallResult;
+import io.processhub.internal.child.OutgoingCall;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All calls of this member to children, until they are answered. What cannot go yet is
+ * looked at every few milliseconds: {@link #sweep()}.
+ */
+final class CallLanes implements CallReplies {
+
+    private final CallRoutes routes;
+
+    private final Consumer<CallLane.Batch> sender;
+
+    private final AtomicLong numbers;
+
+    private final long maxPendingBytes;
+
+    private final AtomicLong pendingBytes = new AtomicLong();
+
+    private final Map<ChildKey, CallLane> lanes = new ConcurrentHashMap<>();
+
+    /** What the registry says of children that are called and unknown here. */
+    private final Map<ChildKey, CompletableFuture<@Nullable ChildRecord>> unknown = new ConcurrentHashMap<>();
+
+    private volatile @Nullable RuntimeException ended;
+
+    /**
+     * Lanes of a member.
+     * @param sender hands a batch to its target, without blocking
+     * @param firstNumber calls and batches have greater numbers
+     * @param maxPendingBytes the size of all calls that may await a response
+     */
+    CallLanes(CallRoutes routes, Consumer<CallLane.Batch> sender, long firstNumber, long maxPendingBytes) {
+        this.maxPendingBytes = maxPendingBytes;
+        this.numbers = new AtomicLong(firstNumber);
+        this.routes = routes;
+        this.sender = sender;
+    }
+
+    void add(OutgoingCall call) {
+        CallLane lane = this.lanes.compute(call.key(), (key, known) -> {
+            CallLane used = (known != null) ? known : new CallLane(this.numbers::incrementAndGet);
+            if (reserve(used, call)) {
+                used.add(call);
+            }
+            return used;
+        });
+        RuntimeException reason = this.ended;
+        if (reason == null) {
+            go(call.key(), lane);
+        }
+        else {
+            failAll(reason);
+        }
+    }
+
+    /**
+     * Bound the calls that pile up while their child is moving or unreachable. One child
+     * may use half of the limit, and one call to each child always fits.
+     */
+    private boolean reserve(CallLane lane, OutgoingCall call) {
+        long size = call.size();
+        long own = lane.pendingBytes().get();
+        long total = this.pendingBytes.get();
+        if (own > 0 && (own + size > this.maxPendingBytes / 2 || total + size > this.maxPendingBytes)) {
+            call.fail(Reason.OVERLOADED, "The call was rejected and not sent: " + total
+                    + " bytes of calls from this member, " + own
+                    + " of them to this child, await a response (processhub.calls.max-queued-size). Retry later.");
+            return false;
+        }
+        lane.pendingBytes().addAndGet(size);
+        this.pendingBytes.addAndGet(size);
+        call.onEnd(() -> {
+            lane.pendingBytes().addAndGet(-size);
+            this.pendingBytes.addAndGet(-size);
+        });
+        return true;
+    }
+
+    private void go(ChildKey key, CallLane lane) {
+        while (lane.isReady(System.nanoTime())) {
+            step(key, lane, System.nanoTime());
+        }
+    }
+
+    private void step(ChildKey key, CallLane lane, long now) {
+        switch (this.routes.find(key, lane.hint())) {
+            case CallRoutes.Route.To to -> {
+                this.unknown.remove(key);
+                CallLane.Batch batch = lane.begin(to.member(), now);
+                if (batch != null) {
+                    this.sender.accept(batch);
+                }
+            }
+            case CallRoutes.Route.Held held -> lane.hold(held.reason(), now);
+            case CallRoutes.Route.Parked parked ->
+                lane.giveUp().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
+            case CallRoutes.Route.Unknown _ -> askRegistry(key, lane, now);
+        }
+    }
+
+    private void askRegistry(ChildKey key, CallLane lane, long now) {
+        CompletableFuture<@Nullable ChildRecord> answer = this.unknown.computeIfAbsent(key,
+                (unknownKey) -> this.routes.registry().apply(unknownKey).toCompletableFuture());
+        lane.hold("this member does not know the child, and the registry has not answered", now);
+        if (!answer.isDone()) {
+            return;
+        }
+        this.unknown.remove(key);
+        if (answer.isCompletedExceptionally()) {
+            return;
+        }
+        ChildRecord row = answer.join();
+        if (row == null || row.isRemoved()) {
+            lane.giveUp().forEach((call) -> call.fail(Reason.UNKNOWN_CHILD, "there is no such child"));
+        }
+        else {
+            lane.expectAt(row.active().orElse(null));
+        }
+    }
+
+    boolean isEmpty() {
+        return this.lanes.isEmpty();
+    }
+
+    /** Goes on with what was held, and gives up what can wait no longer. */
+    void sweep() {
+        long now = System.nanoTime();
+        this.lanes.forEach((key, lane) -> {
+            lane.abandoned(this.routes::isHere, now)
+                .forEach((call) -> call.fail(Reason.MEMBER_GONE,
+                        "the member that the call was handed to is gone; it was carried out or not"));
+            lane.expired(now).forEach((call, how) -> call.fail(timeout(), "no answer in time; the call was " + how));
+            go(key, lane);
+            release(key);
+        });
+    }
+
+    private Reason timeout() {
+        return this.routes.hasQuorum() ? Reason.TIMED_OUT : Reason.NO_QUORUM;
+    }
+
+    private void release(ChildKey key) {
+        if (this.lanes.computeIfPresent(key, (k, lane) -> lane.isEmpty() ? null : lane) == null) {
+            this.unknown.remove(key);
+        }
+    }
+
+    /** Ends all calls, those that are yet to come too: nobody answers them any more. */
+    void failAll(RuntimeException reason) {
+        this.ended = reason;
+        this.lanes.values().forEach((lane) -> {
+            lane.giveUp().forEach((call) -> call.end(reason));
+            lane.abandonAll().forEach((call) -> call.end(reason));
+        });
+        this.lanes.clear();
+    }
+
+    @Override
+    public void taken(ChildKey key, long batch, boolean inTurn) {
+        CallLane lane = this.lanes.get(key);
+        if (lane != null) {
+            lane.taken(batch);
+        }
+    }
+
+    /** Sends what has waited for the member to take what came before. */
+    void resume(ChildKey key) {
+        CallLane lane = this.lanes.get(key);
+        if (lane != null) {
+            go(key, lane);
+        }
+    }
+
+    @Override
+    public void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason) {
+        CallLane lane = this.lanes.get(key);
+        if (lane != null) {
+            lane.returned(batch, numbers, holder, reason);
+            go(key, lane);
+        }
+    }
+
+    @Override
+    public void answered(ChildKey key, long number, CallResult outcome) {
+        CallLane lane = this.lanes.get(key);
+        if (lane != null) {
+            OutgoingCall call = lane.answered(number);
+            if (call != null) {
+                call.complete(outcome);
+            }
+            go(key, lane);
+            release(key);
+        }
+    }
+
+}

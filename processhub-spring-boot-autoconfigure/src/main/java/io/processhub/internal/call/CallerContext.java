@@ -1,0 +1,126 @@
+package io.processhub.internal.call;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.internal.child.ChildObserver;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+import org.springframework.util.ClassUtils;
+
+/**
+ * Gives the methods of a child what the thread of their caller knows, beside what an
+ * observer makes of the call: the context of its log, and what Micrometer's context
+ * propagation carries. Text travels to other members, other objects stay in their JVM.
+ *
+ * @param observer watches the calls
+ * @param authenticates whether the caller's name and authorities are propagated
+ * @param here objects of calls that were made in this JVM and have no answer yet
+ * @param id of this one among those of all members
+ * @param calls have had objects so far
+ */
+public record CallerContext(ChildObserver observer, boolean authenticates, Map<String, Map<Object, Object>> here,
+        UUID id, AtomicLong calls) implements ChildObserver {
+
+    private static final String LOG = "log:";
+
+    private static final String TEXT = "text:";
+
+    private static final String OBJECTS = "objects";
+
+    private static final boolean HAS_MORE = ClassUtils.isPresent("io.micrometer.context.ContextRegistry",
+            CallerContext.class.getClassLoader());
+
+    public CallerContext(ChildObserver observer, boolean authenticates) {
+        this(observer, authenticates, new ConcurrentHashMap<>(), UUID.randomUUID(), new AtomicLong());
+    }
+
+    @Override
+    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
+        return this.observer.begin(hubId, step, spec);
+    }
+
+    @Override
+    public @Nullable Sending send(String hubId, ChildKey key, String method) {
+        Map<String, String> log = MDC.getCopyOfContextMap();
+        Map<Object, Object> objects = HAS_MORE ? PropagatedValues.capture() : Map.of();
+        Sending observed = this.observer.send(hubId, key, method);
+        if ((log == null || log.isEmpty()) && objects.isEmpty() && !this.authenticates) {
+            return observed;
+        }
+        Map<String, String> texts = new HashMap<>();
+        if (log != null) {
+            log.forEach((name, value) -> put(texts, LOG + name, value));
+        }
+        objects.forEach((name, value) -> put(texts, TEXT + name, (value instanceof String text) ? text : null));
+        if (this.authenticates) {
+            CallerAuthentication.capture(texts);
+        }
+        if (observed != null) {
+            texts.putAll(observed.context());
+        }
+        String call = this.id + "-" + this.calls.incrementAndGet();
+        if (!objects.isEmpty()) {
+            this.here.put(call, objects);
+            texts.put(OBJECTS, call);
+        }
+        return new Sending(texts, (failure) -> {
+            this.here.remove(call);
+            end(observed, failure);
+        });
+    }
+
+    private static void put(Map<String, String> texts, String name, @Nullable String value) {
+        if (value != null) {
+            texts.put(name, value);
+        }
+    }
+
+    private static void end(@Nullable Sending observed, @Nullable Throwable failure) {
+        if (observed != null) {
+            observed.ending().end(failure);
+        }
+    }
+
+    @Override
+    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
+        if (context.isEmpty()) {
+            return this.observer.handle(hubId, spec, method, context);
+        }
+        // Nothing has to be restored, because the thread ends with this call.
+        context.forEach((name, value) -> {
+            if (name.startsWith(LOG)) {
+                MDC.put(name.substring(LOG.length()), value);
+            }
+        });
+        if (HAS_MORE) {
+            PropagatedValues.set(values(context));
+        }
+        if (this.authenticates) {
+            CallerAuthentication.apply(context);
+        }
+        // last, since it may have a trace of its own for the log
+        return this.observer.handle(hubId, spec, method, context);
+    }
+
+    private Map<Object, Object> values(Map<String, String> context) {
+        Map<Object, Object> objects = this.here.get(context.getOrDefault(OBJECTS, ""));
+        if (objects != null) {
+            return objects;
+        }
+        Map<Object, Object> texts = new HashMap<>();
+        context.forEach((name, value) -> {
+            if (name.startsWith(TEXT)) {
+                texts.put(name.substring(TEXT.length()), value);
+            }
+        });
+        return texts;
+    }
+
+}

@@ -1,0 +1,105 @@
+package io.processhub.internal.call;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.internal.child.CallReplies;
+import io.processhub.internal.child.CallResult;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.CallMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends replies to the member that sent a batch of calls. An answer to one of them says
+ * that the child has taken them all, so a receipt is sent only if none comes soon. Those
+ * for the same member are equal.
+ */
+final class RemoteReplies implements CallReplies {
+
+    private final Consumer<CallMessage> caller;
+
+    private final Queue<RemoteReplies> owing;
+
+    private final ValueJson json;
+
+    private boolean settled;
+
+    private CallMessage.@Nullable Taken receipt;
+
+    /**
+     * Replies to a batch.
+     * @param owing gets those that owe a receipt
+     * @param json how replies travel
+     */
+    RemoteReplies(Consumer<CallMessage> caller, Queue<RemoteReplies> owing, ValueJson json) {
+        this.json = json;
+        this.caller = caller;
+        this.owing = owing;
+    }
+
+    @Override
+    public void taken(ChildKey key, long batch, boolean inTurn) {
+        if (inTurn) {
+            owe(new CallMessage.Taken(key, batch));
+        }
+        else {
+            this.caller.accept(new CallMessage.Taken(key, batch));
+        }
+    }
+
+    private synchronized void owe(CallMessage.Taken owed) {
+        if (!this.settled) {
+            this.receipt = owed;
+            this.owing.add(this);
+        }
+    }
+
+    private synchronized CallMessage.@Nullable Taken settle() {
+        CallMessage.Taken owed = this.receipt;
+        this.settled = true;
+        this.receipt = null;
+        return owed;
+    }
+
+    /** Sends the receipt if no answer has made it needless. */
+    void acknowledge() {
+        CallMessage.Taken owed = settle();
+        if (owed != null) {
+            this.caller.accept(owed);
+        }
+    }
+
+    @Override
+    public void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason) {
+        this.caller.accept(new CallMessage.Returned(key, batch, numbers, holder, reason));
+    }
+
+    @Override
+    public void answered(ChildKey key, long number, CallResult outcome) {
+        settle();
+        this.caller.accept(message(key, number, outcome));
+    }
+
+    private CallMessage message(ChildKey key, long number, CallResult outcome) {
+        return switch (outcome) {
+            case CallResult.Written written -> new CallMessage.Answered(key, number, written.json(), null);
+            case CallResult.Shared shared ->
+                message(key, number, CallResult.written(shared.value(), Object.class, this.json));
+            case CallResult.Failed failed -> new CallMessage.Answered(key, number, null, failed.failure());
+        };
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RemoteReplies replies && replies.caller.equals(this.caller);
+    }
+
+    @Override
+    public int hashCode() {
+        return this.caller.hashCode();
+    }
+
+}

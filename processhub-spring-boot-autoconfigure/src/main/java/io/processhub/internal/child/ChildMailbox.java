@@ -1,0 +1,376 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.type.ChildMethods;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Calls for one incarnation of a child: they wait until it has begun, are carried out one
+ * at a time on a thread of their own (or all at once, see
+ * {@link io.processhub.Concurrent}), and go back to their callers when the incarnation
+ * has to stop. Each is carried out only while the incarnation is active. Safe for many
+ * threads; no lock is held while anybody is told.
+ */
+public final class ChildMailbox {
+
+    private static final Logger log = EscapingLogger.of(ChildMailbox.class);
+
+    /** How long most calls take, in nanoseconds. */
+    private static final long MOMENT = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ChildThread main;
+
+    private final ThreadFactory threads;
+
+    private final BooleanSupplier active;
+
+    private final Runnable restart;
+
+    private final Consumer<byte[]> merging;
+
+    private final Consumer<List<IncomingCall>> back;
+
+    private final Function<IncomingCall, ChildObserver.@Nullable Ending> watching;
+
+    private final CallQueue waiting;
+
+    private final Map<Thread, ChildThread> running = new HashMap<>();
+
+    private final CallStartLatch readiness = new CallStartLatch();
+
+    /** Null until the bean is built. */
+    private @Nullable Callee callee;
+
+    private boolean closed;
+
+    /** Whether the monitor visits this mailbox to drop expired calls. */
+    private boolean monitored;
+
+    /**
+     * Mailbox of an incarnation whose bean is not built yet.
+     * @param main the thread that builds and runs the bean
+     * @param threads on which calls are carried out
+     * @param active whether the incarnation may act; may wait for a moment
+     * @param restart replaces the incarnation; must not block
+     * @param merging unites the state of the bean with another one
+     * @param back takes calls that are not carried out, and must not block
+     * @param watching told of each call that begins; its answer hears of its end
+     */
+    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
+            Consumer<byte[]> merging, Consumer<List<IncomingCall>> back,
+            Function<IncomingCall, ChildObserver.@Nullable Ending> watching) {
+        this.main = main;
+        this.watching = watching;
+        this.merging = merging;
+        this.threads = threads;
+        this.active = active;
+        this.restart = restart;
+        this.back = back;
+        this.waiting = new CallQueue(main.monitor());
+        main.serve(this);
+    }
+
+    /**
+     * Takes calls, and refuses those for which there is no room; answers false if the
+     * incarnation has ended or has to.
+     */
+    public boolean offer(List<IncomingCall> calls) {
+        List<Runnable> rejections = new ArrayList<>(0);
+        synchronized (this) {
+            if (this.closed) {
+                return false;
+            }
+            for (IncomingCall call : calls) {
+                String rejection = accept(call);
+                if (rejection != null) {
+                    rejections.add(() -> call.fail(Reason.OVERLOADED, rejection));
+                }
+            }
+        }
+        rejections.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Start or queue a call; return why it is rejected, or null. */
+    private @Nullable String accept(IncomingCall call) {
+        Callee opened = this.callee;
+        if (opened != null && opened.isConcurrent()) {
+            // These calls wait on their own threads, where they occupy as much memory.
+            long size = call.args().size();
+            String rejection = this.waiting.reserve(size);
+            if (rejection == null) {
+                start(call, opened, size);
+            }
+            return rejection;
+        }
+        if (opened != null && this.running.isEmpty() && this.waiting.isEmpty()) {
+            start(call, opened, 0);
+            return null;
+        }
+        monitor();
+        return this.waiting.offer(call);
+    }
+
+    private synchronized void monitor() {
+        if (!this.monitored) {
+            this.monitored = true;
+            this.main.monitor().backlogs().add(this);
+        }
+    }
+
+    /** Release the calls whose callers have timed out. */
+    synchronized void dropExpired() {
+        this.waiting.dropExpired();
+        boolean promised = this.callee != null && this.callee.dropExpiredPromises();
+        if (this.waiting.isEmpty() && !promised) {
+            this.monitored = false;
+            this.main.monitor().backlogs().remove(this);
+        }
+        go();
+    }
+
+    /** Handle a {@link DeadlockProbe}, or the cancellation of a deadlocked call. */
+    public void control(IncomingCall control) {
+        if (control.method().equals(DeadlockProbe.CANCEL)) {
+            String id = control.context().getOrDefault(DeadlockProbe.CALL_ID, "");
+            String message = control.context().getOrDefault(DeadlockProbe.MESSAGE, "");
+            cancel(id).forEach((call) -> call.fail(Reason.OVERLOADED, message));
+        }
+        else {
+            forward(DeadlockProbe.read(control.context()));
+        }
+        control.succeed(null, void.class);
+    }
+
+    private synchronized List<IncomingCall> cancel(String id) {
+        return this.waiting.remove((call) -> call.hasId(id));
+    }
+
+    /** Pass a probe on through the threads that its last call has to wait for. */
+    private void forward(DeadlockProbe probe) {
+        String id = probe.hops().getLast().callId();
+        DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
+        List<ChildThread> blockers = new ArrayList<>();
+        synchronized (this) {
+            this.running.values().stream().filter((thread) -> thread.executes(id)).forEach(blockers::add);
+            if (blockers.isEmpty() && (this.closed || this.waiting.contains((call) -> call.hasId(id)))) {
+                state = this.closed ? DeadlockProbe.State.HELD : DeadlockProbe.State.QUEUED;
+                blockers.addAll(this.running.values());
+                if (waitsForMainThread()) {
+                    blockers.add(this.main);
+                }
+            }
+        }
+        for (ChildThread blocker : blockers) {
+            CallDependency awaited = blocker.awaited();
+            if (awaited != null) {
+                awaited.probe(probe.arrived(state));
+            }
+        }
+    }
+
+    /** Return whether the incarnation has yet to finish its initialization or its end. */
+    synchronized boolean waitsForMainThread() {
+        return this.callee == null || this.closed;
+    }
+
+    /**
+     * Whether calls are carried out beside each other; false before the bean is built.
+     */
+    public synchronized boolean isConcurrent() {
+        return this.callee != null && this.callee.isConcurrent();
+    }
+
+    /** The bean is built: calls may begin. */
+    public synchronized void open(Object bean, ChildMethods methods) {
+        this.callee = new Callee(bean, methods, this.merging, this::isClosed, this::monitor);
+        go();
+    }
+
+    /** The same, for a bean that is about to run: calls begin when it is ready. */
+    void openSoon(Object bean, ChildMethods methods) {
+        this.readiness.expect(methods);
+        open(bean, methods);
+    }
+
+    /** The child asks whether it may go on. */
+    void asks() {
+        this.readiness.asks();
+    }
+
+    /** Start the waiting calls whose turn has come. */
+    private void go() {
+        Callee opened = this.callee;
+        while (opened != null && !this.closed && (opened.isConcurrent() || this.running.isEmpty())) {
+            IncomingCall call = this.waiting.poll();
+            if (call == null) {
+                return;
+            }
+            start(call, opened, 0);
+        }
+    }
+
+    /**
+     * Each call gets a new thread, so that it cannot see the thread-local values of
+     * another.
+     * @param reserved the bytes to release when it ends
+     */
+    private void start(IncomingCall call, Callee opened, long reserved) {
+        ChildThread identity = this.main.forCall(call, this);
+        Thread thread = this.threads.newThread(() -> {
+            try {
+                identity.enter();
+                work(call, opened);
+            }
+            finally {
+                ended(Thread.currentThread(), reserved);
+            }
+        });
+        try {
+            thread.start();
+        }
+        catch (RuntimeException | Error ex) {
+            this.waiting.count(-reserved);
+            throw ex;
+        }
+        this.running.put(thread, identity);
+    }
+
+    private void work(IncomingCall call, Callee opened) {
+        VirtualThreadSchedulerTuner.goOn();
+        try {
+            this.readiness.await();
+        }
+        catch (InterruptedException ex) {
+            log.debug("The child was stopped before the call started.", ex);
+        }
+        if (isClosed() || !this.active.getAsBoolean()) {
+            // The calls behind this one must not run here either.
+            this.back.accept(drain(call));
+        }
+        else if (!call.isExpired()) {
+            execute(call, opened);
+        }
+    }
+
+    private void execute(IncomingCall call, Callee opened) {
+        String operation = call.method().equals(ChildMethods.RECEIVE) ? "receive" : call.method();
+        try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.restart)) {
+            ChildObserver.Ending ending = this.watching.apply(call);
+            Throwable thrown = opened.carryOut(call);
+            if (ending != null) {
+                ending.end(thrown);
+            }
+        }
+        catch (RuntimeException | Error ex) {
+            log.error("Failed to complete a call to child {}; continuing with the next call.", call.key(), ex);
+        }
+    }
+
+    private synchronized void ended(Thread thread, long reserved) {
+        this.running.remove(thread);
+        if (reserved > 0) {
+            this.waiting.count(-reserved);
+        }
+        notifyAll();
+        go();
+    }
+
+    private synchronized List<IncomingCall> drain(@Nullable IncomingCall first) {
+        this.closed = true;
+        this.readiness.close();
+        List<IncomingCall> all = new ArrayList<>();
+        if (first != null) {
+            all.add(first);
+        }
+        all.addAll(this.waiting.remove((_) -> true));
+        return all;
+    }
+
+    private synchronized boolean isClosed() {
+        return this.closed;
+    }
+
+    /** Gives back what has not begun; whatever comes from now on is refused. */
+    void close() {
+        List<IncomingCall> unbegun = drain(null);
+        if (!unbegun.isEmpty()) {
+            this.back.accept(unbegun);
+        }
+    }
+
+    /**
+     * Closes, and waits until the calls that have begun have ended, for as long as that
+     * takes; they are interrupted when the grace is over or this thread is interrupted.
+     */
+    void end(Duration grace) {
+        close();
+        boolean interrupted = !awaitQuiet(grace);
+        if (interrupted) {
+            interruptAll();
+            awaitQuiet();
+        }
+        Callee opened = opened();
+        if (opened != null) {
+            opened.failPromised();
+        }
+    }
+
+    private synchronized @Nullable Callee opened() {
+        return this.callee;
+    }
+
+    private synchronized boolean awaitQuiet(Duration grace) {
+        long end = System.nanoTime() + grace.toNanos();
+        try {
+            while (!this.running.isEmpty()) {
+                long left = end - System.nanoTime();
+                if (left <= 0) {
+                    return false;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, MOMENT));
+                this.running.keySet().removeIf(JvmExit::isCalledBy);
+            }
+            return true;
+        }
+        catch (InterruptedException ex) {
+            return this.running.isEmpty();
+        }
+    }
+
+    /** Threads on which calls are being carried out. */
+    synchronized void forEachThread(Consumer<Thread> action) {
+        this.running.keySet().forEach(action);
+    }
+
+    private synchronized void interruptAll() {
+        this.running.keySet().forEach(Thread::interrupt);
+    }
+
+    /** The claim must not go to anybody else while a call acts. */
+    private synchronized void awaitQuiet() {
+        while (!this.running.isEmpty()) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, MOMENT);
+                this.running.keySet().removeIf(JvmExit::isCalledBy);
+            }
+            catch (InterruptedException ex) {
+                interruptAll();
+            }
+        }
+    }
+
+}

@@ -1,0 +1,146 @@
+package io.processhub.internal.child;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that runs code of a child, either its lifecycle and {@code run} method or one
+ * call, and the call that it is waiting for.
+ */
+public final class ChildThread {
+
+    private static final ThreadLocal<@Nullable ChildThread> CURRENT = new ThreadLocal<>();
+
+    /** Runs of the monitor between two probes, after the first few. */
+    private static final int PROBE_INTERVAL = 5;
+
+    private final ExecutionMonitor monitor;
+
+    private final ChildKey key;
+
+    private final @Nullable IncomingCall call;
+
+    private volatile @Nullable ChildMailbox mailbox;
+
+    private volatile @Nullable CallDependency awaited;
+
+    private volatile int checks;
+
+    /** Create the main thread of an incarnation. */
+    public ChildThread(ExecutionMonitor monitor, ChildKey key) {
+        this(monitor, key, null);
+    }
+
+    private ChildThread(ExecutionMonitor monitor, ChildKey key, @Nullable IncomingCall call) {
+        this.monitor = monitor;
+        this.key = key;
+        this.call = call;
+    }
+
+    ChildThread forCall(IncomingCall call, ChildMailbox mailbox) {
+        ChildThread thread = new ChildThread(this.monitor, this.key, call);
+        thread.mailbox = mailbox;
+        return thread;
+    }
+
+    /** Return the current thread, or null if it runs no child. */
+    static @Nullable ChildThread current() {
+        return CURRENT.get();
+    }
+
+    /** Return whether the current thread runs code of a child. */
+    public static boolean isCurrent() {
+        return current() != null;
+    }
+
+    /** Mark the current thread as this one, or as one that this one is waiting for. */
+    void enter() {
+        CURRENT.set(this);
+    }
+
+    ExecutionMonitor monitor() {
+        return this.monitor;
+    }
+
+    boolean executes(String callId) {
+        return this.call != null && this.call.hasId(callId);
+    }
+
+    void serve(ChildMailbox mailbox) {
+        this.mailbox = mailbox;
+    }
+
+    @Nullable CallDependency awaited() {
+        return this.awaited;
+    }
+
+    void beginWaiting(CallDependency dependency) {
+        this.checks = 0;
+        this.awaited = dependency;
+        this.monitor.waiting().add(this);
+        if (dependency.target().equals(this.key)) {
+            probe();
+        }
+    }
+
+    void endWaiting() {
+        this.awaited = null;
+        this.monitor.waiting().remove(this);
+    }
+
+    /** Most calls return before the second check, and so cost no probe. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    void checkForDeadlock() {
+        int check = ++this.checks;
+        if (check > 1 && (check < PROBE_INTERVAL || check % PROBE_INTERVAL == 0)) {
+            probe();
+        }
+    }
+
+    private void probe() {
+        CallDependency dependency = this.awaited;
+        ChildMailbox own = this.mailbox;
+        if (dependency != null && own != null && (this.call != null || own.waitsForMainThread())) {
+            dependency.probe(DeadlockProbe.NONE);
+        }
+    }
+
+    /**
+     * Guard the result of an operation that completes only after some children have
+     * ended. If the current thread belongs to one of them, waiting for the result fails
+     * at once. The operation itself continues.
+     * @param hub the monitor of the hub that executes the operation
+     * @param ending selects the children that have to end
+     * @param operation its name, for the error message
+     */
+    public static <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
+            ExecutionMonitor hub, Predicate<ChildKey> ending, String operation) {
+        ChildThread caller = current();
+        if (caller == null || caller.monitor != hub || !ending.test(caller.key)) {
+            return result;
+        }
+        CompletableFuture<T> guarded = new ObservedFuture<>((thread, interruptible) -> {
+            // The stop interrupts the main thread, which ends an interruptible wait.
+            if (thread == caller && !(interruptible && thread.call == null)) {
+                throw new CompletionException(new ProcessHubException("Deadlock: child '" + caller.key + "' waits for "
+                        + operation + ", which waits for '" + caller.key
+                        + "' to end. The operation continues; do not wait for its result in the child."));
+            }
+        });
+        result.whenComplete((value, failure) -> {
+            if (failure == null) {
+                guarded.complete(value);
+            }
+            else {
+                guarded.completeExceptionally(failure);
+            }
+        });
+        return guarded;
+    }
+
+}

@@ -1,0 +1,116 @@
+package io.processhub.internal.child;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A message that follows a chain of waiting calls from child to child, across members and
+ * hubs. A thread that waits for a call sends one to the callee, which forwards it along
+ * the call that its own thread waits for. If it returns to a sender that is still
+ * waiting, none of the calls on its path can complete.
+ * <p>
+ * It travels in the context of a call to a reserved method. A member of an older version
+ * rejects that method, so a cycle through it ends with a timeout.
+ *
+ * @param hops the calls on its path, the initiator's first
+ */
+record DeadlockProbe(List<Hop> hops) {
+
+    static final DeadlockProbe NONE = new DeadlockProbe(List.of());
+
+    /** No Java method can have these names. */
+    static final String PROBE = "#probe";
+
+    static final String CANCEL = "#cancel";
+
+    /** Context entry with the id of a call that a child has made. */
+    static final String CALL_ID = "call-id";
+
+    static final String MESSAGE = "message";
+
+    /** How far a call has got at its callee. */
+    enum State {
+
+        /** It waits in the mailbox. */
+        QUEUED,
+
+        /**
+         * It waits at its caller for the next incarnation, because this one is ending.
+         */
+        HELD,
+
+        /** It is being executed, or the probe has not reached its callee yet. */
+        RUNNING
+
+    }
+
+    record Hop(String callId, String callee, State state) {
+
+    }
+
+    /** Return whether a call is a probe or a cancellation, which bypass the queue. */
+    static boolean isControl(String method) {
+        return method.equals(PROBE) || method.equals(CANCEL);
+    }
+
+    static DeadlockProbe read(Map<String, String> context) {
+        List<Hop> hops = new ArrayList<>();
+        for (int i = 0; context.containsKey("id" + i); i++) {
+            hops.add(new Hop(context.getOrDefault("id" + i, ""), context.getOrDefault("callee" + i, ""),
+                    State.valueOf(context.getOrDefault("state" + i, State.RUNNING.name()))));
+        }
+        return new DeadlockProbe(hops);
+    }
+
+    Map<String, String> write() {
+        Map<String, String> context = new HashMap<>();
+        for (int i = 0; i < this.hops.size(); i++) {
+            context.put("id" + i, this.hops.get(i).callId());
+            context.put("callee" + i, this.hops.get(i).callee());
+            context.put("state" + i, this.hops.get(i).state().name());
+        }
+        return context;
+    }
+
+    DeadlockProbe then(String callId, String callee) {
+        List<Hop> longer = new ArrayList<>(this.hops);
+        longer.add(new Hop(callId, callee, State.RUNNING));
+        return new DeadlockProbe(longer);
+    }
+
+    /** Record the state of the last call. */
+    DeadlockProbe arrived(State state) {
+        List<Hop> changed = new ArrayList<>(this.hops);
+        Hop last = changed.removeLast();
+        changed.add(new Hop(last.callId(), last.callee(), state));
+        return new DeadlockProbe(changed);
+    }
+
+    boolean contains(String callId) {
+        return this.hops.stream().anyMatch((hop) -> hop.callId().equals(callId));
+    }
+
+    /**
+     * Return whether the first call of this cycle is the one to fail. Every participant
+     * finds the same cycle, and all choose the same call among those that have not
+     * started.
+     */
+    boolean failsFirstCall() {
+        return this.hops.stream()
+            .filter((hop) -> hop.state() != State.RUNNING)
+            .max(Comparator.comparing(Hop::callId))
+            .equals(Optional.of(this.hops.getFirst()));
+    }
+
+    /** Describe this cycle, starting with the callee of its first call. */
+    String describeCycle() {
+        return this.hops.stream().map(Hop::callee).collect(Collectors.joining(" -> ", "", " -> "))
+                + this.hops.getFirst().callee();
+    }
+
+}

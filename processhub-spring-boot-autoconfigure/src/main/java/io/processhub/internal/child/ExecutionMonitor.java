@@ -1,0 +1,188 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.child.ExecutionSettings.OnBlocked;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Watches the application code that one hub runs for its children: reports calls and
+ * callbacks that do not return, drops expired calls behind them, and has waiting threads
+ * checked for deadlocks. Runs ten times a second on a platform thread, and visits only
+ * children that are busy. Thread-safe.
+ */
+public final class ExecutionMonitor implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
+
+    /** A database outage can block thousands of children at the same place. */
+    private static final int MAX_STACKS_PER_REPORT = 5;
+
+    private static final int RUNS_PER_REPORT = 5;
+
+    private final ExecutionSettings settings;
+
+    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+
+    /** Mailboxes with calls that wait, or with replies that are pending. */
+    private final Set<ChildMailbox> backlogs = ConcurrentHashMap.newKeySet();
+
+    private final Set<ChildThread> waiting = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    private volatile List<Watch> blocked = List.of();
+
+    private int runs;
+
+    public ExecutionMonitor(ExecutionSettings settings) {
+        this.settings = settings;
+    }
+
+    ExecutionSettings settings() {
+        return this.settings;
+    }
+
+    /** Return the counter of the bytes that wait in all mailboxes. */
+    AtomicLong queuedBytes() {
+        return this.queuedBytes;
+    }
+
+    Set<ChildMailbox> backlogs() {
+        return this.backlogs;
+    }
+
+    Set<ChildThread> waiting() {
+        return this.waiting;
+    }
+
+    /** Watch a lifecycle step on the current thread until the result is closed. */
+    Watch watch(ChildKey key, String operation) {
+        return watch(key, operation, null);
+    }
+
+    /**
+     * Watch the current thread until the result is closed.
+     * @param restart restarts the child; null if the operation is only to be reported
+     */
+    Watch watch(ChildKey key, String operation, @Nullable Runnable restart) {
+        Watch watch = new Watch(key, operation, restart);
+        this.watches.add(watch);
+        return watch;
+    }
+
+    /** Return how many calls and callbacks are blocked. */
+    public int blockedCount() {
+        return this.blocked.size();
+    }
+
+    /** Describe the blocked code of some children, the longest-running first. */
+    public List<BlockedCode> blocked(Predicate<ChildKey> children, int limit) {
+        return this.blocked.stream()
+            .filter((watch) -> children.test(watch.key) && this.watches.contains(watch))
+            .limit(limit)
+            .map(Watch::describe)
+            .toList();
+    }
+
+    @Override
+    public void run() {
+        this.waiting.forEach(ChildThread::checkForDeadlock);
+        if (++this.runs % RUNS_PER_REPORT == 0) {
+            this.backlogs.forEach(ChildMailbox::dropExpired);
+            reportBlocked();
+        }
+    }
+
+    private void reportBlocked() {
+        long now = System.nanoTime();
+        // Counted in runs as well, so that a pause of the JVM blocks nothing.
+        List<Watch> overdue = this.watches.stream()
+            .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
+            .sorted(Comparator.comparingLong((watch) -> watch.since - now))
+            .toList();
+        this.blocked = overdue;
+        Set<ChildKey> children = new HashSet<>();
+        for (Watch watch : overdue) {
+            if (!watch.reported) {
+                watch.reported = true;
+                if (children.add(watch.key) && children.size() <= MAX_STACKS_PER_REPORT) {
+                    warn(watch);
+                }
+                watch.intervene();
+            }
+        }
+        if (children.size() > MAX_STACKS_PER_REPORT) {
+            log.warn("{} more children are blocked; the processhub endpoint shows their stacks.",
+                    children.size() - MAX_STACKS_PER_REPORT);
+        }
+    }
+
+    private void warn(Watch watch) {
+        BlockedCode code = watch.describe();
+        String next = (watch.restart == null) ? "The hub keeps waiting for it." : switch (this.settings.onBlocked()) {
+            case REPORT -> "The hub keeps waiting; processhub.calls.on-blocked can interrupt it or restart the child.";
+            case INTERRUPT -> "Interrupting it (processhub.calls.on-blocked).";
+            case RESTART -> "Interrupting it and restarting the child (processhub.calls.on-blocked).";
+        };
+        log.warn("Child {} has been blocked for {} s in {}. {}\n" + code.stack(), watch.key, code.seconds(),
+                code.operation(), next);
+    }
+
+    /** An operation in progress. */
+    final class Watch implements AutoCloseable {
+
+        private final ChildKey key;
+
+        private final String operation;
+
+        private final @Nullable Runnable restart;
+
+        private final Thread thread = Thread.currentThread();
+
+        private final long since = System.nanoTime();
+
+        private int seen;
+
+        private boolean reported;
+
+        private Watch(ChildKey key, String operation, @Nullable Runnable restart) {
+            this.key = key;
+            this.operation = operation;
+            this.restart = restart;
+        }
+
+        private BlockedCode describe() {
+            return new BlockedCode(this.key.value(), this.operation,
+                    Duration.ofNanos(System.nanoTime() - this.since).toSeconds(), Incarnation.stack(this.thread));
+        }
+
+        /** A late interrupt is harmless, because the thread of a call is never reused. */
+        private void intervene() {
+            OnBlocked action = ExecutionMonitor.this.settings.onBlocked();
+            if (this.restart != null && action != OnBlocked.REPORT && ExecutionMonitor.this.watches.contains(this)) {
+                if (action == OnBlocked.RESTART) {
+                    this.restart.run();
+                }
+                this.thread.interrupt();
+            }
+        }
+
+        @Override
+        public void close() {
+            ExecutionMonitor.this.watches.remove(this);
+        }
+
+    }
+
+}

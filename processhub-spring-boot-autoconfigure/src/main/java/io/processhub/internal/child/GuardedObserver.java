@@ -1,0 +1,55 @@
+package io.processhub.internal.child;
+
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Logs what an observer throws, and goes on. */
+public record GuardedObserver(ChildObserver observer) implements ChildObserver {
+
+    private static final Logger log = EscapingLogger.of(GuardedObserver.class);
+
+    @Override
+    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
+        return guarded(spec.key(), survive(spec.key(), () -> this.observer.begin(hubId, step, spec)));
+    }
+
+    @Override
+    public @Nullable Sending send(String hubId, ChildKey key, String method) {
+        Sending sending = survive(key, () -> this.observer.send(hubId, key, method));
+        return (sending == null) ? null
+                : new Sending(sending.context(), (failure) -> end(key, sending.ending(), failure));
+    }
+
+    @Override
+    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
+        return guarded(spec.key(), survive(spec.key(), () -> this.observer.handle(hubId, spec, method, context)));
+    }
+
+    private static @Nullable Ending guarded(ChildKey key, @Nullable Ending ending) {
+        return (ending == null) ? null : (failure) -> end(key, ending, failure);
+    }
+
+    private static void end(ChildKey key, Ending ending, @Nullable Throwable failure) {
+        survive(key, () -> {
+            ending.end(failure);
+            return null;
+        });
+    }
+
+    private static <T> @Nullable T survive(ChildKey key, Supplier<@Nullable T> call) {
+        try {
+            return call.get();
+        }
+        catch (RuntimeException | Error ex) {
+            log.warn("child {} could not be observed; it goes on", key, ex);
+            return null;
+        }
+    }
+
+}

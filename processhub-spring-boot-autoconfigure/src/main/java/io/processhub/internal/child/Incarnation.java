@@ -1,0 +1,472 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.Role;
+import io.processhub.RoleAware;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogText;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.type.ChildInbox;
+import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One start of a child: its thread, from the building of its bean to the end. Others may
+ * tell it from any thread what it has to do, and do not wait for it.
+ */
+final class Incarnation implements ChildInbox {
+
+    private static final Logger log = EscapingLogger.of(Incarnation.class);
+
+    /** Events and scheduled methods have no caller that could time out. */
+    private static final long NO_TIMEOUT = Duration.ofDays(36_500).toNanos();
+
+    /** Its epoch and number name the incarnation: its claim may change. */
+    private final Effect.StartChild start;
+
+    private final ChildHost host;
+
+    private final PrewarmedBeans preparations;
+
+    private final Predicate<ChildKey> claimed;
+
+    private final Thread thread;
+
+    private final ChildThread main;
+
+    private final AtomicBoolean begun = new AtomicBoolean();
+
+    private final ExecutionState activity;
+
+    private final Freezing freezing;
+
+    private final RoleSignals roles;
+
+    private final ActingClaim acting;
+
+    private final IncarnationContext context;
+
+    private volatile boolean offersState;
+
+    private volatile ChildMailbox mailbox;
+
+    private final LifecycleNotifier observation;
+
+    private volatile @Nullable Runnable unsubscribe;
+
+    /** The bean, once it has received its state. */
+    private volatile ChildTypes.@Nullable Instance initialized;
+
+    /**
+     * Create an incarnation that has not started.
+     * @param claimed whether the registry shows a claim of this member for a child
+     */
+    Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans preparations, Predicate<ChildKey> claimed) {
+        this.claimed = claimed;
+        this.start = start;
+        this.host = host;
+        this.preparations = preparations;
+        this.observation = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
+        this.main = new ChildThread(host.monitor(), key());
+        this.thread = threads(host.hubId() + "/" + LogText.inLine(key()) + "#" + number()).newThread(this::live);
+        this.activity = new ExecutionState(host.lease(), this.thread, this::fenced);
+        this.acting = new ActingClaim(start, host, this.activity, this::follows);
+        this.context = new IncarnationContext(start, this.activity, this.acting, this::asked);
+        this.freezing = new Freezing(this, this.activity, this.acting::state, host);
+        this.roles = new RoleSignals(key(), this.thread.getName(), host.redundancy()::signals);
+        this.roles.add(start.claim().role());
+        this.mailbox = newMailbox();
+    }
+
+    /** Its thread may sleep for ever, and its mailbox is closed by the next call. */
+    private void fenced() {
+        this.host.signals().accept(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
+    }
+
+    /** Its methods may ask, too, when they are called. */
+    private void asked() {
+        if (Thread.currentThread() == this.thread) {
+            this.mailbox.asks();
+        }
+    }
+
+    ChildKey key() {
+        return this.start.spec().key();
+    }
+
+    /** Which start under its claim it is. */
+    int number() {
+        return this.start.claim().incarnation();
+    }
+
+    private long startEpoch() {
+        return this.start.claim().epoch();
+    }
+
+    /** Virtual ones share a few threads of the machine, which one that computes keeps. */
+    private Threads threads(String name) {
+        return this.host.types().computes(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
+    }
+
+    private ChildMailbox newMailbox() {
+        return new ChildMailbox(this.main, threads(this.thread.getName() + "/call"), this.context::isActive,
+                this::fenced, (theirs) -> this.acting.state().merge(theirs), this::giveBack,
+                (call) -> this.host.observer()
+                    .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
+    }
+
+    private void giveBack(List<IncomingCall> unstarted) {
+        List<IncomingCall> calls = new ArrayList<>();
+        for (IncomingCall call : unstarted) {
+            if (call.replies() instanceof LocalTask task) {
+                task.drop();
+            }
+            else {
+                calls.add(call);
+            }
+        }
+        if (!calls.isEmpty()) {
+            this.host.back().accept(calls);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> submit(String operation, Consumer<Object> action) {
+        if (!hasActiveRole()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        LocalTask task = new LocalTask(operation, action, this::hasActiveRole, new CompletableFuture<>());
+        ChildObserver.Sending sending = this.host.observer().send(this.host.hubId(), key(), operation);
+        if (sending != null) {
+            task.executed().thenRun(() -> sending.ending().end(null));
+        }
+        IncomingCall call = new IncomingCall(this.context.member(), key(), 0, 0, operation,
+                new IncomingArguments.Written("[]", this.host.types().json()), System.nanoTime() + NO_TIMEOUT, task,
+                (sending != null) ? sending.context() : Map.of());
+        if (!this.mailbox.offer(List.of(call))) {
+            task.drop();
+        }
+        return task.executed();
+    }
+
+    private boolean hasActiveRole() {
+        return this.context.role() == Role.ACTIVE;
+    }
+
+    private void activate() {
+        ChildTypes.Instance instance = this.initialized;
+        if (instance != null && hasActiveRole()) {
+            instance.activate();
+        }
+    }
+
+    /** Whether it was started under this epoch and number. */
+    boolean is(long epoch, int number) {
+        return startEpoch() == epoch && number() == number;
+    }
+
+    private void follows(Claim claim) {
+        if (this.context.follow(claim)) {
+            this.roles.add(claim.role());
+            activate();
+        }
+    }
+
+    /**
+     * Its thread begins when its state is there: if it waited for that, what it has on
+     * its stack meanwhile would be kept for as long as it runs.
+     */
+    void start() {
+        CompletionStage<?> loaded = this.acting.ask();
+        this.unsubscribe = this.host.types().subscribe(this.start.spec().type(), this);
+        loaded.whenComplete((state, failure) -> begin());
+    }
+
+    private void begin() {
+        if (this.begun.compareAndSet(false, true)) {
+            try {
+                this.thread.start();
+            }
+            catch (RuntimeException | Error ex) {
+                // a machine has room for so many threads only
+                this.mailbox.close();
+                ended(reason(ex));
+            }
+        }
+    }
+
+    /** Stop it at once, without waiting. */
+    void interrupt() {
+        stop(false);
+    }
+
+    DeferredInterrupt deferredInterrupt() {
+        // After a hot move without handover, the claim is gone on purpose.
+        boolean held = this.claimed.test(key());
+        return new DeferredInterrupt(this.activity, this.thread, this.context.spec().shutdown(),
+                () -> held && !this.claimed.test(key()));
+    }
+
+    /**
+     * Stop it, without waiting.
+     * @param orderly whether it may finish its I/O
+     */
+    void stop(boolean orderly) {
+        this.observation.stopping();
+        if (orderly) {
+            this.activity.stop(deferredInterrupt());
+        }
+        else {
+            this.activity.stop();
+        }
+        this.mailbox.close();
+        this.roles.close();
+        this.acting.interrupt();
+        begin();
+    }
+
+    /** Its state is of use to the one that stays. */
+    void offerState() {
+        this.offersState = true;
+    }
+
+    /** Tells it to pause so that it can move, without waiting. */
+    Freezing freezing() {
+        return this.freezing;
+    }
+
+    /** It was told to pause; calls do not go on. */
+    void frozen(ChildMailbox of) {
+        this.observation.stopping();
+        of.close();
+        begin();
+    }
+
+    /** Under which it acts, and until when. */
+    ActingClaim claim() {
+        return this.acting;
+    }
+
+    /** What it may know of itself. */
+    IncarnationContext context() {
+        return this.context;
+    }
+
+    /** Where calls to this incarnation wait. */
+    ChildMailbox mailbox() {
+        return this.mailbox;
+    }
+
+    /** On which anything of the child runs. */
+    void forEachThread(BiConsumer<ChildKey, Thread> action) {
+        action.accept(key(), this.thread);
+        this.mailbox.forEachThread((calling) -> action.accept(key(), calling));
+    }
+
+    boolean isAlive() {
+        return this.thread.isAlive();
+    }
+
+    String stack() {
+        return stack(this.thread);
+    }
+
+    static String stack(Thread thread) {
+        return Arrays.stream(thread.getStackTrace()).map((frame) -> "\tat " + frame).collect(Collectors.joining("\n"));
+    }
+
+    /** The coordinator has to hear of its end, or the child would never run again. */
+    private void live() {
+        VirtualThreadSchedulerTuner.goOn();
+        this.main.enter();
+        ExitReason reason = new ExitReason.Failed("ended for a reason that cannot be told");
+        try {
+            reason = work();
+        }
+        finally {
+            ended(reason);
+        }
+    }
+
+    private void ended(ExitReason reason) {
+        Runnable subscription = this.unsubscribe;
+        if (subscription != null) {
+            subscription.run();
+        }
+        this.observation.ended();
+        this.host.signals().accept(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
+    }
+
+    /** Ends it in place of its thread if that ends the JVM; answers whether it does. */
+    boolean endsIfExiting() {
+        boolean exiting = JvmExit.isCalledBy(this.thread);
+        if (exiting) {
+            this.activity.cancelInterrupt();
+            Threads.virtual(this.thread.getName() + "/end").start(() -> {
+                try {
+                    this.mailbox.end(this.context.spec().shutdown());
+                    this.acting.end();
+                }
+                finally {
+                    ended(new ExitReason.Stopped());
+                }
+            });
+        }
+        return exiting;
+    }
+
+    private ExitReason work() {
+        ChildTypes.Instance instance = null;
+        try {
+            try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its initialization")) {
+                instance = create();
+                prepare(instance);
+            }
+            openRoles(instance.process());
+            return run(instance);
+        }
+        catch (Throwable ex) {
+            return reason(ex);
+        }
+        finally {
+            end(instance);
+        }
+    }
+
+    private void prepare(ChildTypes.Instance instance) throws Exception {
+        instance.begin(this.context);
+        instance.attach(this);
+        this.acting.begin(instance);
+        this.initialized = instance;
+        // the first look at a class takes long, and a copy elsewhere may be told to stop
+        // after this
+        ChildMethods.of(instance.type());
+        this.host.signals().accept(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
+    }
+
+    private void openRoles(Object bean) {
+        if (bean instanceof RoleAware aware) {
+            this.roles.open((RoleAware) (role) -> {
+                try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "onRole")) {
+                    aware.onRole(role);
+                }
+            });
+        }
+    }
+
+    private void end(ChildTypes.@Nullable Instance instance) {
+        this.roles.end();
+        this.mailbox.end(this.context.spec().shutdown());
+        // without a quorum nobody else knows what an incarnation learned that is refused
+        if (this.offersState || this.acting.state().isRefused() && !this.host.lease().isRequired()) {
+            this.acting.state().offer(this.host.offers());
+        }
+        this.acting.end();
+        if (instance != null) {
+            try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its destroy methods")) {
+                PrewarmedBeans.destroy(key(), instance);
+            }
+        }
+    }
+
+    /**
+     * Runs it until it ends; what could not move runs again. Each method between the
+     * thread and the child costs memory for as long as the child runs, and more the more
+     * it does itself.
+     */
+    private ExitReason run(ChildTypes.Instance instance) throws InterruptedException {
+        while (true) {
+            Throwable thrown = null;
+            try {
+                if (this.activity.course() == ExecutionState.Course.RUNNING) {
+                    this.mailbox.openSoon(instance.process(), ChildMethods.of(instance.type()));
+                    activate();
+                    instance.process().run(this.context);
+                }
+            }
+            catch (Throwable ex) {
+                thrown = ex;
+            }
+            ExitReason reason = returned(thrown);
+            if (reason != null) {
+                return reason;
+            }
+        }
+    }
+
+    /** Null if it goes on. */
+    private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
+        Duration grace = this.activity.timeLeft(this.context.spec().shutdown());
+        this.activity.returned();
+        ExitReason reason = reason(thrown);
+        this.mailbox.end(grace);
+        if (this.activity.course() != ExecutionState.Course.FROZEN || !this.freezing.goesOn()) {
+            return reason;
+        }
+        this.observation.resumed();
+        this.mailbox = newMailbox();
+        return null;
+    }
+
+    private ExitReason reason(@Nullable Throwable thrown) {
+        if (this.activity.hasToEnd()) {
+            return new ExitReason.Stopped();
+        }
+        if (thrown != null && this.host.leaving().isUnderWay()) {
+            log.debug("child {} goes on elsewhere", key(), thrown);
+            return new ExitReason.Stopped();
+        }
+        return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
+    }
+
+    private ChildTypes.Instance create() throws Exception {
+        this.observation.starting();
+        try {
+            PrewarmedBeans.PreparedBean bean = this.preparations.takeOrBuild(this.start.spec());
+            this.context.built(bean.spec(), bean.instance().args());
+            this.observation.started(null);
+            return bean.instance();
+        }
+        catch (Throwable ex) {
+            this.observation.started(ex);
+            throw ex;
+        }
+    }
+
+    private ExitReason.Failed failed(Throwable ex) {
+        String text = FailureText.withRoot(ex);
+        try {
+            if (number() == 1) {
+                log.warn("child {} failed", key(), ex);
+            }
+            else {
+                log.warn("child {} failed again, in its start {}: {}", key(), number(), text);
+            }
+        }
+        catch (RuntimeException | Error unprintable) {
+            log.warn("child {} failed: {}", key(), text);
+        }
+        return new ExitReason.Failed(text);
+    }
+
+}

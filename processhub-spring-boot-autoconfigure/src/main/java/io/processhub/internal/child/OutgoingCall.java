@@ -1,0 +1,160 @@
+package io.processhub.internal.child;
+
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.processhub.ChildCallException;
+import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.internal.json.SharedValues;
+import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.type.ArgsError;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/**
+ * A call on its way, with the future that its caller holds. What the caller does with the
+ * result runs on a virtual thread.
+ */
+public final class OutgoingCall {
+
+    private final ChildKey key;
+
+    private final String method;
+
+    private final IncomingArguments args;
+
+    private final Type replyType;
+
+    private volatile long deadline;
+
+    private final Executor executor;
+
+    private final AtomicReference<@Nullable Runnable> onEnd = new AtomicReference<>();
+
+    private Map<String, String> context;
+
+    private CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+
+    /**
+     * A call that was not handed to anybody yet.
+     * @param deadline time of {@link System#nanoTime()} at which it fails
+     * @param context travels with it, see {@link ChildObserver.Sending}
+     */
+    public OutgoingCall(ChildKey key, String method, IncomingArguments args, Type replyType, long deadline,
+            Executor executor, Map<String, String> context) {
+        this.context = context;
+        this.key = key;
+        this.method = method;
+        this.args = args;
+        this.replyType = replyType;
+        this.deadline = deadline;
+        this.executor = executor;
+    }
+
+    /**
+     * Include this call in the search for deadlocks if a child is making it. To be called
+     * before the call or its future is shared.
+     */
+    public void trackIfMadeByChild(CallDependency.Transport transport) {
+        if (ChildThread.current() != null) {
+            CallDependency dependency = new CallDependency(this, transport);
+            this.future = dependency.future();
+            this.context = dependency.tag(this.context);
+        }
+    }
+
+    /** Keep this call from being sent or executed. */
+    void expire() {
+        this.deadline = System.nanoTime();
+    }
+
+    /** Estimate how many bytes this call occupies while it waits. */
+    public long size() {
+        return this.args.size();
+    }
+
+    public ChildKey key() {
+        return this.key;
+    }
+
+    public CompletableFuture<@Nullable Object> future() {
+        return this.future;
+    }
+
+    /** How long its arguments are as JSON, 0 if they are none yet. */
+    public int length() {
+        return (this.args instanceof IncomingArguments.Written written) ? written.text().length() : 0;
+    }
+
+    public boolean isExpired(long now) {
+        return now - this.deadline >= 0;
+    }
+
+    public CallMessage.Call toMessage(long number, long now) {
+        return new CallMessage.Call(number, this.method, this.args.text(), (this.deadline - now) / 1_000_000,
+                this.context);
+    }
+
+    public IncomingCall toLocal(MemberId caller, long number, long round, CallReplies replies) {
+        return new IncomingCall(caller, this.key, number, round, this.method, this.args, this.deadline, replies,
+                this.context);
+    }
+
+    /** Run an action once, before the caller learns the outcome. */
+    public void onEnd(Runnable action) {
+        this.onEnd.set(action);
+    }
+
+    public void complete(CallResult outcome) {
+        Runnable action = this.onEnd.getAndSet(null);
+        if (action != null) {
+            action.run();
+        }
+        this.executor.execute(() -> {
+            try {
+                this.future.complete(value(outcome));
+            }
+            catch (Throwable ex) {
+                this.future.completeExceptionally(ex);
+            }
+        });
+    }
+
+    public void fail(Reason reason, String text) {
+        complete(CallResult.Failed.of(reason, text));
+    }
+
+    /** Fails although the hub has ended. */
+    public void end(RuntimeException reason) {
+        Threads.virtual("processhub-answer").start(() -> this.future.completeExceptionally(reason));
+    }
+
+    private @Nullable Object value(CallResult outcome) {
+        return switch (outcome) {
+            case CallResult.Shared shared when SharedValues.isReadAs(this.replyType, shared.value()) -> shared.value();
+            case CallResult.Shared shared -> value(CallResult.written(shared.value(), Object.class, this.args.json()));
+            case CallResult.Written written -> read(written.json());
+            case CallResult.Failed failed -> throw new ChildCallException(this.key, failed.failure().reason(),
+                    "child '" + this.key + "': " + failed.failure().text(), failed.failure().thrown());
+        };
+    }
+
+    private @Nullable Object read(String json) {
+        try {
+            return this.args.json().read(json, this.replyType);
+        }
+        catch (JacksonException ex) {
+            throw new ChildCallException(this.key, Reason.NOT_SERIALIZABLE,
+                    "child '" + this.key + "': its reply " + ArgsError.shortened(json) + " is no "
+                            + this.replyType.getTypeName() + ": " + ex.getOriginalMessage(),
+                    null);
+        }
+    }
+
+}

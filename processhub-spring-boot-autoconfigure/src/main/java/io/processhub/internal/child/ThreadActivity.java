@@ -1,0 +1,80 @@
+package io.processhub.internal.child;
+
+import java.util.List;
+
+/**
+ * What a thread is doing, as far as its stack shows. An interrupt is safe only while the
+ * thread is idle: it closes the socket that a virtual thread is blocked on, and a thread
+ * that is not waiting keeps it pending until its next I/O.
+ */
+enum ThreadActivity {
+
+    /** In an interruptible sleep or wait. */
+    IDLE,
+
+    /** In I/O, or waiting for a connection or for the response to a request. */
+    IO,
+
+    /** Computing, or in a wait that cannot be interrupted. */
+    BUSY;
+
+    /** Code that waits on behalf of its caller. */
+    private static final List<String> RUNTIME = List.of("java.", "javax.", "jdk.", "sun.",
+            "reactor.core.publisher.Blocking");
+
+    private static final List<String> JDK_IO = List.of("sun.nio.", "sun.net.", "java.net.", "jdk.internal.net.");
+
+    /** Pools and clients that park their caller while another thread does the I/O. */
+    private static final List<String> CLIENTS = List.of("com.zaxxer.hikari.", "org.apache.commons.pool2.",
+            "org.apache.tomcat.jdbc.", "oracle.ucp.", "org.postgresql.", "org.springframework.http.client.",
+            "org.apache.hc.", "org.eclipse.jetty.client.", "okhttp3.", "io.grpc.", "io.lettuce.", "com.mongodb.",
+            "com.datastax.", "org.apache.kafka.clients.producer.", "reactor.core.publisher.Mono",
+            ChildMailbox.class.getName());
+
+    static ThreadActivity of(Thread thread) {
+        StackTraceElement[] stack = thread.getStackTrace();
+        boolean parked = stack.length > 0 && isParked(stack[0]);
+        for (StackTraceElement frame : stack) {
+            if (isIn(JDK_IO, frame)) {
+                return isAccepting(stack) ? IDLE : IO;
+            }
+            if (!isIn(RUNTIME, frame)) {
+                if (isIn(CLIENTS, frame)) {
+                    return IO;
+                }
+                break;
+            }
+            parked &= !isUninterruptible(frame);
+        }
+        // It may have woken up while its stack was read.
+        Thread.State state = thread.getState();
+        return (parked && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)) ? IDLE : BUSY;
+    }
+
+    private static boolean isParked(StackTraceElement top) {
+        String method = top.getMethodName();
+        return isIn(RUNTIME, top)
+                && (method.startsWith("park") || method.startsWith("sleep") || method.startsWith("wait"));
+    }
+
+    private static boolean isUninterruptible(StackTraceElement frame) {
+        String method = frame.getMethodName();
+        return method.equals("lock") || method.endsWith("Uninterruptibly")
+                || method.equals("join") && !frame.getClassName().equals(Thread.class.getName());
+    }
+
+    /** A server that waits for its next connection has nothing in progress. */
+    private static boolean isAccepting(StackTraceElement[] stack) {
+        for (StackTraceElement frame : stack) {
+            if (isIn(JDK_IO, frame) && frame.getMethodName().equals("accept")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isIn(List<String> prefixes, StackTraceElement frame) {
+        return prefixes.stream().anyMatch(frame.getClassName()::startsWith);
+    }
+
+}

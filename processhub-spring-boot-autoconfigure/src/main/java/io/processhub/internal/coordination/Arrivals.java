@@ -1,0 +1,178 @@
+package io.processhub.internal.coordination;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.quorum.LeaseTimes;
+import io.processhub.internal.quorum.QuorumStatus;
+import org.jspecify.annotations.Nullable;
+
+/** Children that are about to come here from other members. */
+final class Arrivals {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final QuorumStatus quorums;
+
+    private final StrategyCalls strategies;
+
+    private final LeaseTimes times;
+
+    private final Map<ChildKey, Arrival> arrivals = new HashMap<>();
+
+    private final Map<String, Answer> answers = new LinkedHashMap<>();
+
+    private final Map<String, List<ChildKey>> arrived = new LinkedHashMap<>();
+
+    Arrivals(LocalMember member, LocalChildren children, QuorumStatus quorums, StrategyCalls strategies,
+            LeaseTimes times) {
+        this.member = member;
+        this.children = children;
+        this.quorums = quorums;
+        this.strategies = strategies;
+        this.times = times;
+    }
+
+    private static final class Arrival {
+
+        private final String from;
+
+        private final Instant deadline;
+
+        private boolean built;
+
+        private boolean started;
+
+        Arrival(String from, Instant deadline) {
+            this.from = from;
+            this.deadline = deadline;
+        }
+
+    }
+
+    private record Answer(List<ChildKey> ready, Map<ChildKey, String> failures) {
+    }
+
+    void receive(Message.PrepareChildren prepare) {
+        receive(prepare, this.member.now().plus(this.strategies.migrationTimeout().dividedBy(2)));
+    }
+
+    /**
+     * A member that has just come has a quorum a moment later. If it refused, the
+     * children would come at the next attempt.
+     */
+    private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
+        if (this.quorums.isMissing() && this.member.directory().self().isUp()
+                && this.member.now().isBefore(patientUntil)) {
+            this.member.later(this.times.interval(), () -> receive(prepare, patientUntil));
+            return;
+        }
+        Instant deadline = this.member.now().plus(this.strategies.migrationTimeout().multipliedBy(2));
+        for (ChildSpec spec : prepare.specs()) {
+            String refusal = refusal(spec.key());
+            if (refusal != null) {
+                answer(prepare.replyTo()).failures().put(spec.key(), refusal);
+                continue;
+            }
+            Arrival arrival = new Arrival(prepare.replyTo(), deadline);
+            Arrival known = this.arrivals.put(spec.key(), arrival);
+            if (known == null) {
+                this.member.outbox().add(new Effect.PrepareChild(spec));
+            }
+            else if (known.built) {
+                arrival.built = true;
+                answer(prepare.replyTo()).ready().add(spec.key());
+            }
+        }
+        this.member.timers().at(deadline, this::expire);
+    }
+
+    private @Nullable String refusal(ChildKey key) {
+        if (!this.member.directory().self().isUp()) {
+            return "it takes no children";
+        }
+        if (this.quorums.isMissing()) {
+            return "it has no quorum";
+        }
+        return this.children.has(key) ? "it has not ended there yet" : null;
+    }
+
+    private Answer answer(String node) {
+        return this.answers.computeIfAbsent(node, (to) -> new Answer(new ArrayList<>(), new LinkedHashMap<>()));
+    }
+
+    void prepared(CoordinatorInput.ChildPrepared prepared) {
+        Arrival arrival = this.arrivals.get(prepared.key());
+        String failure = prepared.failure();
+        if (arrival == null) {
+            this.member.outbox().add(new Effect.DiscardPrepared(prepared.key()));
+        }
+        else if (failure != null) {
+            this.arrivals.remove(prepared.key());
+            answer(arrival.from).failures().put(prepared.key(), failure);
+        }
+        else {
+            arrival.built = true;
+            answer(arrival.from).ready().add(prepared.key());
+        }
+    }
+
+    /** A child starts here; what was prepared for it is used. */
+    void started(ChildKey key) {
+        Arrival arrival = this.arrivals.get(key);
+        if (arrival != null) {
+            arrival.started = true;
+        }
+    }
+
+    /**
+     * A child runs here. Whoever gave it to this member is told; if it did not ask
+     * before, it may be any other.
+     */
+    void up(ChildKey key, boolean given) {
+        Arrival arrival = this.arrivals.get(key);
+        if (arrival != null && arrival.started) {
+            this.arrivals.remove(key);
+            arrived(arrival.from, key);
+        }
+        else if (given) {
+            this.member.directory().others().forEach((member) -> arrived(member.node(), key));
+        }
+    }
+
+    private void arrived(String node, ChildKey key) {
+        this.arrived.computeIfAbsent(node, (to) -> new ArrayList<>()).add(key);
+    }
+
+    private void expire() {
+        this.arrivals.entrySet().removeIf((entry) -> {
+            boolean expired = !this.member.now().isBefore(entry.getValue().deadline);
+            if (expired && !entry.getValue().started) {
+                this.member.outbox().add(new Effect.DiscardPrepared(entry.getKey()));
+            }
+            return expired;
+        });
+    }
+
+    /** Sends what was answered in this round of decisions. */
+    void flush() {
+        this.answers.forEach((node, answer) -> this.member.send(node,
+                new Message.ChildrenPrepared(this.member.self(), answer.ready(), answer.failures())));
+        this.arrived.forEach((node, keys) -> this.member.send(node, new Message.Arrived(this.member.self(), keys)));
+        this.answers.clear();
+        this.arrived.clear();
+    }
+
+}

@@ -1,0 +1,218 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.registry.MapCalls;
+
+/**
+ * Who is to have a child, where that depends on who owns it now: claims are taken, given
+ * away, or freed. The distribution strategy is asked once for all children of a round.
+ */
+final class ClaimDecisions {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Duration retryDelay;
+
+    /**
+     * How long owners have to take what a member held that is gone, before it is freed.
+     */
+    private final Duration patience;
+
+    private final Claims claims;
+
+    private final Promotions promotions;
+
+    private final Migration migration;
+
+    private final MoveRequests moveRequests;
+
+    private final RestoredChildren restored;
+
+    /** Rows of this round. */
+    private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
+
+    /** Children that are looked at again in a moment. */
+    private final Set<ChildKey> wanting = new HashSet<>();
+
+    ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+            Claims claims, Promotions promotions, Migration migration, MoveRequests moveRequests,
+            RestoredChildren restored, Duration retryDelay, Duration patience) {
+        this.member = member;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.claims = claims;
+        this.promotions = promotions;
+        this.migration = migration;
+        this.moveRequests = moveRequests;
+        this.restored = restored;
+        this.retryDelay = retryDelay;
+        this.patience = patience;
+    }
+
+    /** Decides on a row at the end of this round. */
+    void add(ChildRecord row) {
+        this.undecided.put(row.key(), row);
+    }
+
+    /** The same for a child that this member does not have, if a claim is to be had. */
+    void addForeign(ChildRecord row) {
+        this.calls.forgetTaken(row.key());
+        List<Claim> gone = this.claims.gone(row);
+        if (row.isRemoved() && !gone.isEmpty() && this.member.isEldest()) {
+            this.claims.release(row, gone.getFirst());
+        }
+        else if (!row.isRemoved() && !this.member.isDraining()
+                && (!gone.isEmpty() || row.claims().size() - gone.size() < this.strategies.copies())) {
+            add(row);
+        }
+    }
+
+    /**
+     * Without owners nothing is decided: everything stays as it is, and is looked at
+     * later.
+     */
+    void round() {
+        if (this.undecided.isEmpty()) {
+            return;
+        }
+        Map<ChildKey, ChildRecord> rows = new LinkedHashMap<>(this.undecided);
+        this.undecided.clear();
+        List<ChildSpec> specs = rows.values().stream().map(ChildRecord::spec).toList();
+        Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
+        if (owners == null) {
+            this.member.later(this.retryDelay, () -> this.member.work().soon(rows.keySet()));
+            return;
+        }
+        rows.forEach((key, row) -> decide(row, this.moveRequests.redirected(row, owners.getOrDefault(key, List.of()))));
+        lookAgainAtWanting(rows.values(), owners);
+    }
+
+    private void decide(ChildRecord row, List<Member> owners) {
+        Claim claim = row.claimOf(this.member.self());
+        int place = placeIn(owners, this.member.self());
+        if (claim != null) {
+            decideHeld(row, claim, owners, place);
+        }
+        else if (!this.children.has(row.key())) {
+            takeOrFree(row, owners, place);
+        }
+    }
+
+    private void decideHeld(ChildRecord row, Claim claim, List<Member> owners, int place) {
+        LocalChild child = this.children.get(row.key());
+        if (this.promotions.promote(row, claim, owners, child)) {
+            return;
+        }
+        if (child != null && place >= 0) {
+            if (!this.promotions.recast(row, claim, owners)) {
+                stay(row, claim, child);
+            }
+            free(row);
+        }
+        else if (child != null && child.phase().hasThread() && !this.migration.isGivenAway(row, owners)) {
+            this.migration.want(row, claim, owners);
+        }
+        else {
+            this.claims.hand(row, claim, owners);
+        }
+    }
+
+    /** Counted from 0; -1 if the member is none of them. */
+    static int placeIn(List<Member> owners, MemberId member) {
+        for (int i = 0; i < owners.size(); i++) {
+            if (owners.get(i).id().equals(member)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Claims of members that are gone pass to an owner. An owner that came after they had
+     * gone cannot know that; the eldest member frees such claims a little later.
+     */
+    private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
+        boolean room = row.claims().size() - this.claims.gone(row).size() < this.strategies.copies();
+        Role role = (place >= 0 && room) ? this.roles.toTake(row, owners, place) : null;
+        if (role != null) {
+            if (this.restored.admits(row)) {
+                this.claims.take(row, role);
+            }
+        }
+        else {
+            free(row);
+        }
+    }
+
+    private void free(ChildRecord row) {
+        if (this.roles.hasGone(row) && this.member.isEldest() && !this.calls.isBusy(row.key())) {
+            Instant due = this.member.now().minus(this.patience);
+            this.claims.gone(row)
+                .stream()
+                .filter((claim) -> !this.member.directory().departure(claim.member()).isAfter(due))
+                .findFirst()
+                .ifPresent((claim) -> this.claims.free(row, claim));
+        }
+    }
+
+    private void stay(ChildRecord row, Claim claim, LocalChild child) {
+        this.children.confirmPlace(child.key());
+        this.migration.end(child.key());
+        boolean isDoubtful = child.isOffered() && child.phase() == ChildPhase.RUNNING;
+        if (isDoubtful || child.phase() == ChildPhase.STOPPED
+                && (child.isOffered() || this.roles.isAhead(child.key(), claim))) {
+            this.claims.renew(row, claim, child.supersededBy());
+        }
+        else if (child.phase() == ChildPhase.STOPPED && this.roles.permit(child.key(), claim)) {
+            child.again(this.member.now());
+            this.member.work().soon(child.key());
+            this.children.start(child);
+        }
+    }
+
+    /**
+     * Owners may have yet to hear of a child; or members differ on who they are, because
+     * they differ in what they know. Then each leaves it to another one.
+     */
+    private void lookAgainAtWanting(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
+        List<ChildKey> found = rows.stream()
+            .filter((row) -> row.claimOf(this.member.self()) == null)
+            .filter((row) -> this.roles.live(row).size() < owners.getOrDefault(row.key(), List.of()).size())
+            .map(ChildRecord::key)
+            .filter((key) -> !this.restored.isWaiting(key) && this.wanting.add(key))
+            .toList();
+        if (!found.isEmpty()) {
+            this.member.later(this.retryDelay, () -> {
+                found.forEach(this.wanting::remove);
+                this.member.work().soon(found);
+            });
+        }
+    }
+
+}

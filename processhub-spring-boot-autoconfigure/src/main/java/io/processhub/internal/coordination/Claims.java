@@ -1,0 +1,126 @@
+package io.processhub.internal.coordination;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.protocol.StoredRow;
+import io.processhub.internal.registry.MapCalls;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the registry map for claims, and gives them away. */
+final class Claims {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final MapCalls calls;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Promotions promotions;
+
+    private final Quarantine quarantine;
+
+    Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+            Promotions promotions, Quarantine quarantine) {
+        this.member = member;
+        this.quarantine = quarantine;
+        this.children = children;
+        this.calls = calls;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.promotions = promotions;
+    }
+
+    /** Claims whose holders are gone. */
+    List<Claim> gone(ChildRecord row) {
+        return this.roles.hasGone(row)
+                ? row.claims().stream().filter((claim) -> this.member.isGone(claim.member())).toList() : List.of();
+    }
+
+    /** Asks for a claim; those whose holders are gone are void. */
+    void take(ChildRecord row, Role role) {
+        if (this.quarantine.blocksReplicas(row)) {
+            return;
+        }
+        long next = StoredRow.nextEpoch(row, this.member.freshEpoch());
+        long epoch = this.roles.epochFor(row.key(), role, row.epoch(), next);
+        if (epoch == 0) {
+            return;
+        }
+        Set<MemberId> gone = new HashSet<>();
+        gone(row).forEach((claim) -> gone.add(claim.member()));
+        this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.member.self(), role,
+                this.strategies.copies(), epoch, this.quarantine.verdict(row)));
+        this.quarantine.recordTakeover(row);
+    }
+
+    /**
+     * Free the claim of a lost member, unless the child is a suspect: a free claim has no
+     * mark, so a suspect waits until its owner takes the claim.
+     */
+    void free(ChildRecord row, Claim lost) {
+        if (this.quarantine.verdict(row) == null) {
+            this.quarantine.recordTakeover(row);
+            release(row, lost);
+        }
+    }
+
+    /**
+     * Gives a claim to the first owner without one; the active role goes to a replica
+     * that stands by, if there is one.
+     */
+    void hand(ChildRecord row, Claim claim, List<Member> owners) {
+        if (this.promotions.passOn(row, claim, owners)) {
+            return;
+        }
+        MemberId target = Roles.ownerWithoutClaim(row, owners);
+        long epoch = (target == null) ? 0 : this.roles.epochToHand(row, claim.role(), target);
+        if (target == null || epoch > 0) {
+            transfer(row, claim, target, epoch);
+        }
+    }
+
+    /**
+     * Gives a claim away. If it is of this member, its child is not started again while
+     * the call is under way; it still runs only in a hot move without handover.
+     */
+    private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
+        LocalChild child = this.children.get(row.key());
+        if (child != null && claim.member().equals(this.member.self())) {
+            child.offer();
+        }
+        this.calls.add(new RegistryCommand.Transfer(row.key(), claim.member(), claim.epoch(), target, epoch));
+    }
+
+    /** Gives up a claim; nobody gets it. */
+    void release(ChildRecord row, Claim claim) {
+        transfer(row, claim, null, 0);
+    }
+
+    /**
+     * Takes back a claim that was offered to another member without an answer: under the
+     * next epoch, so that the offer is void should it come true late.
+     * @param above what the new epoch has to be greater than in any case
+     */
+    void renew(ChildRecord row, Claim claim, long above) {
+        long last = Math.max(row.epoch(), above);
+        long epoch = this.roles.epochFor(row.key(), claim.role(), last, last + 1);
+        if (epoch > 0) {
+            this.calls.add(new RegistryCommand.Transfer(row.key(), this.member.self(), claim.epoch(),
+                    this.member.self(), epoch));
+        }
+    }
+
+}

@@ -1,0 +1,159 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubEvent;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.EffectiveSettings;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.OwnerStrategies;
+import io.processhub.internal.quorum.ChildrenHere;
+import io.processhub.internal.quorum.LeaseTimes;
+import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.quorum.QuorumStatus;
+import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.Registry;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.registry.Scoreboard;
+
+/**
+ * Builds the parts of a coordinator, and gives each the others that it needs. Only
+ * {@link HubCoordinator} knows all of them.
+ */
+final class CoordinatorParts {
+
+    final EffectiveSettings agreement;
+
+    final Scoreboard scoreboard;
+
+    final QuorumProtocol quorum;
+
+    final Registry registry;
+
+    final LocalChildren children;
+
+    final Arrivals arrivals;
+
+    final Restarts restarts;
+
+    final LateStarts late;
+
+    final StartRequests starts;
+
+    final StartRequestHandler orders;
+
+    final StopRequests stops;
+
+    final MoveRequests moveRequests;
+
+    final MapAnswers answers;
+
+    final Migration migration;
+
+    final Reconciler reconciler;
+
+    final ChildScan scan;
+
+    final Rebalancing rebalancing;
+
+    final StalledChildren stalled;
+
+    final CrashHistory crashes;
+
+    final Quarantine quarantine;
+
+    /**
+     * How long owners have to take what a member held that is gone, before it is freed:
+     * voters grant it to nobody while its lease may run.
+     */
+    final Duration patience;
+
+    private final LocalMember member;
+
+    private final Roles roles;
+
+    CoordinatorParts(HubSettings settings, LocalMember member, RegistryView view,
+            Predicate<Class<? extends ProcessHubEvent>> wanted) {
+        Duration retryDelay = settings.retryDelay();
+        LeaseTimes times = settings.lease().times();
+        this.member = member;
+        this.agreement = new EffectiveSettings(member, settings.shared(),
+                new OwnerStrategies(settings.distribution(), settings.redundancy()));
+        this.scoreboard = new Scoreboard(member);
+        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.agreement::strategies,
+                settings.migration(), retryDelay);
+        this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch,
+                new GrantedChildren());
+        this.patience = this.quorum.voting().isRequired() ? retryDelay.plus(settings.lease().patience()) : retryDelay;
+        this.registry = new Registry(member, this.quorum, view, wanted, settings.synchronization(), retryDelay,
+                settings.tombstoneRetention());
+        QuorumStatus quorums = this.quorum.quorums();
+        MapCalls calls = this.registry.calls();
+
+        this.children = new LocalChildren(member, this.registry::runsAgain);
+        this.roles = new Roles(member, this.quorum, strategies, times);
+        this.arrivals = new Arrivals(member, this.children, quorums, strategies, times);
+        this.crashes = new CrashHistory(member, settings.crashWindow());
+        // An arbiter lets any number of members continue.
+        boolean arbitrated = this.quorum.voting().isRequired()
+                && settings.partitionTolerance().arbiterOutage().isPresent();
+        this.quarantine = new Quarantine(member, this.children, view, this.crashes, settings,
+                () -> arbitrated ? 1 : quorums.published().required());
+        this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
+                this.quarantine, settings.restart(), retryDelay);
+        this.migration = new Migration(member, this.children, view, strategies, this.roles);
+
+        this.late = new LateStarts(member, view, calls, settings.tombstoneRetention());
+        this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.late);
+        this.orders = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles, times);
+        this.stops = new StopRequests(member, view, calls, this.quorum);
+        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.agreement);
+        this.answers = new MapAnswers(member, calls, this.registry.updateRequests(), this.orders, this.stops,
+                retryDelay);
+
+        Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
+        Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);
+        FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
+                this.roles, this.agreement, claims, this.moveRequests::isGuest);
+        RestoredChildren restored = new RestoredChildren(member, view, new TakeoverPace(settings.recovery()));
+        ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
+                promotions, this.migration, this.moveRequests, restored, retryDelay, this.patience);
+        this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
+                this.late, this.starts, this.orders, this.stops, this.moveRequests, this.migration, claims, promotions,
+                unfit, decisions, this.quarantine);
+        this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
+                this.migration::isMoving);
+        this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles);
+        this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
+    }
+
+    /** No epoch is known to have been granted that is greater. */
+    private long highestEpoch() {
+        long[] highest = { Math.max(this.member.freshEpoch(), this.quorum.table().highestEpoch()) };
+        this.registry.view().forEach((row) -> highest[0] = Math.max(highest[0], row.epoch()));
+        return highest[0];
+    }
+
+    /** What the quorum asks of parts that are built after it. */
+    private final class GrantedChildren implements ChildrenHere {
+
+        @Override
+        public boolean needs(ChildKey key) {
+            LocalChild child = CoordinatorParts.this.children.get(key);
+            return child != null && CoordinatorParts.this.roles.isFenced(child.role())
+                    || CoordinatorParts.this.registry.calls().isBusy(key);
+        }
+
+        @Override
+        public void offered(ChildKey key) {
+            LocalChild child = CoordinatorParts.this.children.get(key);
+            if (child != null) {
+                child.offer();
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,178 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Message.Takeovers.Takeover;
+import io.processhub.internal.protocol.Outbox;
+
+/**
+ * Counts for each child how many members in a row were lost right after they took it
+ * over. A member sends the new count to the others before it takes the claim, so the
+ * count survives it, and an ordinary takeover costs no additional registry write. A lost
+ * message delays the quarantine by one crash.
+ */
+final class CrashHistory {
+
+    /** A takeover may have to wait for a quorum long after the window has ended. */
+    private static final Duration RETENTION = Duration.ofMinutes(10);
+
+    private final LocalMember member;
+
+    private final Duration window;
+
+    private final Map<ChildKey, Entry> entries = new LinkedHashMap<>();
+
+    private final List<Takeover> unsent = new ArrayList<>();
+
+    private final Set<MemberId> informed = new HashSet<>();
+
+    private boolean purgeScheduled;
+
+    CrashHistory(LocalMember member, Duration window) {
+        this.member = member;
+        this.window = window;
+    }
+
+    /**
+     * The latest takeover of a child.
+     *
+     * @param epoch epoch of the claim that was lost
+     * @param crashes members lost in a row, including the holder of that claim
+     */
+    private record Entry(long startId, long epoch, int crashes, MemberId lost, MemberId taker, long survivedMillis,
+            Instant at) {
+    }
+
+    /** Return how many members in a row were lost, including the holder of this claim. */
+    int crashes(ChildRecord row, Claim lost) {
+        Entry last = this.entries.get(row.key());
+        if (last == null || last.startId() != row.startId()) {
+            return 1;
+        }
+        if (last.epoch() >= lost.epoch()) {
+            return last.crashes();
+        }
+        if (last.lost().equals(lost.member()) || hasReturned(last)) {
+            return 1;
+        }
+        return (survived(row.key(), lost).compareTo(this.window) < 0) ? last.crashes() + 1 : 1;
+    }
+
+    /** A member that returns with its boot id was paused or disconnected, not crashed. */
+    private boolean hasReturned(Entry entry) {
+        return this.member.directory().isHere(entry.lost());
+    }
+
+    /** Return the count as of the latest takeover, or 0 if there was none recently. */
+    int recentCrashes(ChildKey key) {
+        Entry last = this.entries.get(key);
+        return (last != null && !hasReturned(last) && last.at().plus(this.window).isAfter(this.member.now()))
+                ? last.crashes() : 0;
+    }
+
+    /** Return whether the child has not moved since the takeover before this crash. */
+    boolean isTaker(ChildKey key, Claim lost) {
+        Entry last = this.entries.get(key);
+        return last != null && (last.epoch() >= lost.epoch() || last.taker().equals(lost.member()));
+    }
+
+    /** Return how soon the latest crash followed a takeover, or zero if unknown. */
+    Duration timeToCrash(ChildKey key) {
+        Entry last = this.entries.get(key);
+        return Duration.ofMillis((last != null) ? last.survivedMillis() : 0);
+    }
+
+    /** The result is negative if the holder was lost before this member joined. */
+    private Duration survived(ChildKey key, Claim lost) {
+        Entry last = this.entries.get(key);
+        return (last == null) ? Duration.ZERO
+                : Duration.between(last.at(), this.member.directory().departure(lost.member()));
+    }
+
+    /** Record a takeover, or with a count of 0, that a child has passed its trial. */
+    void record(ChildRecord row, Claim claim, int crashes) {
+        long survived = (crashes >= 2) ? Math.max(0, survived(row.key(), claim).toMillis()) : 0;
+        Takeover takeover = new Takeover(row.key(), row.startId(), claim.epoch(), crashes, claim.member(),
+                this.member.self(), survived, 0);
+        if (add(takeover)) {
+            this.unsent.add(takeover);
+        }
+    }
+
+    void receive(Message.Takeovers message) {
+        message.takeovers().forEach(this::add);
+    }
+
+    private boolean add(Takeover takeover) {
+        Entry last = this.entries.get(takeover.key());
+        if (last != null && last.startId() == takeover.startId()
+                && (last.epoch() > takeover.epoch() || last.epoch() == takeover.epoch() && takeover.crashes() > 0)) {
+            return false;
+        }
+        if (takeover.crashes() == 0) {
+            this.entries.remove(takeover.key());
+        }
+        else {
+            this.entries.put(takeover.key(),
+                    new Entry(takeover.startId(), takeover.epoch(), takeover.crashes(), takeover.lost(),
+                            takeover.taker(), takeover.survivedMillis(),
+                            this.member.now().minusMillis(takeover.ageMillis())));
+            schedulePurge();
+        }
+        return true;
+    }
+
+    private void schedulePurge() {
+        if (!this.purgeScheduled && !this.entries.isEmpty()) {
+            this.purgeScheduled = true;
+            this.member.later(RETENTION, () -> {
+                Instant oldest = this.member.now().minus(this.window).minus(RETENTION);
+                this.entries.values().removeIf((entry) -> entry.at().isBefore(oldest));
+                this.purgeScheduled = false;
+                schedulePurge();
+            });
+        }
+    }
+
+    /** Send what was recorded in this round. */
+    void flush() {
+        if (!this.unsent.isEmpty()) {
+            this.member.directory().others().forEach((other) -> send(other, this.unsent));
+            this.unsent.clear();
+        }
+    }
+
+    /** The oldest member informs joining members, which often replace a crashed one. */
+    void membersChanged() {
+        this.informed.removeIf((id) -> !this.member.directory().isHere(id));
+        for (Member other : this.member.directory().others()) {
+            if (this.informed.add(other.id()) && this.member.isEldest()) {
+                List<Takeover> all = new ArrayList<>();
+                this.entries.forEach((key,
+                        entry) -> all.add(new Takeover(key, entry.startId(), entry.epoch(), entry.crashes(),
+                                entry.lost(), entry.taker(), entry.survivedMillis(),
+                                Duration.between(entry.at(), this.member.now()).toMillis())));
+                send(other, all);
+            }
+        }
+    }
+
+    private void send(Member to, List<Takeover> takeovers) {
+        Outbox.chunks(takeovers).forEach((chunk) -> this.member.send(to.node(), new Message.Takeovers(chunk)));
+    }
+
+}

@@ -1,0 +1,71 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.LocalMember;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A summary of children that have crashed no member, to compare suspects with. Ages are
+ * compared by epoch, which begins at the time when a child is created and grows slowly.
+ */
+final class HealthyChildren {
+
+    /** Children that were created within this time count as equally old. */
+    private static final long SAME_AGE = LocalMember.epochsIn(Duration.ofMillis(200));
+
+    private final Map<String, Group> byType = new HashMap<>();
+
+    private static final class Group {
+
+        private final Set<@Nullable Object> args = new HashSet<>();
+
+        private final Set<Long> startIds = new HashSet<>();
+
+        private long newestEpoch;
+
+        private int size;
+
+    }
+
+    void add(ChildRecord row) {
+        Group group = this.byType.computeIfAbsent(row.spec().type(), (_) -> new Group());
+        group.args.add(row.spec().args());
+        group.startIds.add(row.startId());
+        group.newestEpoch = Math.max(group.newestEpoch, row.epoch());
+        group.size++;
+    }
+
+    /**
+     * Return whether a healthy child has the type and arguments of a suspect, and the
+     * suspect is not newer than all of its type.
+     */
+    boolean includeTwinOf(ChildRecord suspect) {
+        Group group = this.byType.get(suspect.spec().type());
+        return group != null && group.args.contains(suspect.spec().args()) && !isNewer(suspect, group);
+    }
+
+    /**
+     * Return whether a suspect differs from the healthy children: by its type, by its
+     * arguments where those of its type mostly share theirs, or by being the newest.
+     * @param recentEpoch the smallest epoch of a child that still counts as new
+     */
+    boolean differFrom(ChildRecord suspect, long recentEpoch) {
+        Group group = this.byType.get(suspect.spec().type());
+        if (group == null) {
+            return !this.byType.isEmpty();
+        }
+        return group.args.size() * 4 <= group.size && !group.args.contains(suspect.spec().args())
+                || suspect.epoch() >= recentEpoch && isNewer(suspect, group);
+    }
+
+    private static boolean isNewer(ChildRecord suspect, Group group) {
+        return suspect.epoch() > group.newestEpoch + SAME_AGE && !group.startIds.contains(suspect.startId());
+    }
+
+}

@@ -1,0 +1,118 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.UpdateRequests;
+import org.jspecify.annotations.Nullable;
+
+/** Takes in what the registry map has answered, and tells those who wait for it. */
+final class MapAnswers {
+
+    private final LocalMember member;
+
+    private final MapCalls calls;
+
+    private final UpdateRequests updates;
+
+    private final Duration retryDelay;
+
+    private final StartRequestHandler orders;
+
+    private final StopRequests stops;
+
+    MapAnswers(LocalMember member, MapCalls calls, UpdateRequests updates, StartRequestHandler orders,
+            StopRequests stops, Duration retryDelay) {
+        this.member = member;
+        this.calls = calls;
+        this.updates = updates;
+        this.orders = orders;
+        this.stops = stops;
+        this.retryDelay = retryDelay;
+    }
+
+    void answered(CoordinatorInput.MapAnswered answer) {
+        carriedOut(this.calls.ended(answer.call()), answer.rows());
+    }
+
+    private void carriedOut(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
+        tellMoves(commands, rows);
+        for (int i = 0; i < commands.size(); i++) {
+            RegistryCommand command = commands.get(i);
+            ChildRecord row = rows.get(i);
+            this.calls.learn(command, row);
+            this.stops.answered(command, row);
+            this.updates.answered(command, row);
+        }
+    }
+
+    private void tellMoves(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
+        Map<MemberId, List<ChildKey>> moved = new TreeMap<>();
+        for (int i = 0; i < commands.size(); i++) {
+            ChildRecord row = rows.get(i);
+            MemberId target = target(commands.get(i));
+            if (target != null && row != null && !target.equals(this.member.self()) && row.claimOf(target) != null) {
+                moved.computeIfAbsent(target, (to) -> new ArrayList<>()).add(row.key());
+            }
+        }
+        moved.forEach((to, keys) -> this.member.tell(new ProcessHubEvent.ChildrenMigrated(to, keys)));
+    }
+
+    /** To whom a command gives what this member had, null if to nobody. */
+    private static @Nullable MemberId target(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Transfer transfer) {
+            return transfer.target();
+        }
+        return (command instanceof RegistryCommand.Promote promote) ? promote.member() : null;
+    }
+
+    /**
+     * A call without an answer is repeated after a while, from what is known then;
+     * children stay as they are.
+     */
+    void failed(CoordinatorInput.MapFailed failed) {
+        List<RegistryCommand> commands = this.calls.ended(failed.call());
+        List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
+        keys.forEach(this.orders::mapFailed);
+        commands.forEach(this.stops::unanswered);
+        lookLater(keys);
+    }
+
+    /**
+     * What the durable store did not take has not happened: whoever asked is told so;
+     * what follows from the state of children is tried again.
+     */
+    void refused(CoordinatorInput.MapRefused refused) {
+        List<RegistryCommand> done = new ArrayList<>();
+        List<@Nullable ChildRecord> rows = new ArrayList<>();
+        List<RegistryCommand> commands = this.calls.ended(refused.call());
+        for (int i = 0; i < commands.size(); i++) {
+            if (!refused.reasons().containsKey(commands.get(i).key())) {
+                done.add(commands.get(i));
+                rows.add(refused.rows().get(i));
+            }
+        }
+        carriedOut(done, rows);
+        refused.reasons().forEach(this.orders::refused);
+        refused.reasons().forEach(this.stops::refused);
+        refused.reasons().forEach(this.updates::refused);
+        lookLater(refused.reasons().keySet().stream().sorted().toList());
+    }
+
+    private void lookLater(List<ChildKey> keys) {
+        this.member.work().forget(keys);
+        this.member.later(this.retryDelay, () -> this.member.work().soon(keys));
+    }
+
+}

@@ -1,0 +1,356 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.RestartPolicy;
+import io.processhub.Role;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MembershipView;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.restart.QuarantineMark;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a child that crashes its member from crashing all members in turn.
+ * <p>
+ * A crashed member cannot report the cause, so every child that it ran is a suspect. The
+ * first takeover is never delayed, but a temporary child is parked unless it has a
+ * healthy twin. If the new member is lost right away too, suspects that resemble a
+ * healthy child still start at once, and the others start in turns. From the third crash
+ * on, all start in turns. A child is quarantined when its member is lost during a turn
+ * that it had to itself.
+ */
+final class Quarantine {
+
+    /** Suspects start in at most this many groups; another crash divides one group. */
+    private static final int TURNS = 8;
+
+    private static final Duration MIN_TURN = Duration.ofSeconds(2);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final RegistryView view;
+
+    private final CrashHistory history;
+
+    private final Duration window;
+
+    private final RestartPolicy defaultPolicy;
+
+    private final IntSupplier requiredMembers;
+
+    /** Local children that wait for their turn, or for a member to spare. */
+    private final Set<LocalChild> queue = new LinkedHashSet<>();
+
+    private List<LocalChild> onTrial = List.of();
+
+    private int groupSize = 1;
+
+    private Instant turnEnds = Instant.MIN;
+
+    private boolean checkScheduled;
+
+    /** Computed when first needed in a round. */
+    private final Map<MemberId, Boolean> explained = new HashMap<>();
+
+    /** Also computed once per round. */
+    private @Nullable HealthyChildren healthy;
+
+    /** The same for the temporary children of surviving members. */
+    private @Nullable HealthyChildren healthyTemporary;
+
+    /**
+     * Create an instance.
+     * @param requiredMembers how many members must remain for children to run
+     */
+    Quarantine(LocalMember member, LocalChildren children, RegistryView view, CrashHistory history,
+            HubSettings settings, IntSupplier requiredMembers) {
+        this.member = member;
+        this.children = children;
+        this.view = view;
+        this.history = history;
+        this.window = settings.crashWindow();
+        this.defaultPolicy = settings.restart();
+        this.requiredMembers = requiredMembers;
+    }
+
+    /** Return the error text of a claim if it is a mark, otherwise null. */
+    static @Nullable String markOf(Claim claim) {
+        return (QuarantineMark.of(claim.error()) != null) ? claim.error() : null;
+    }
+
+    /** Return whether no replica may be added, because another one is a suspect. */
+    boolean blocksReplicas(ChildRecord row) {
+        return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isGone(claim.member()));
+    }
+
+    /**
+     * Return the mark for the claim that replaces a lost one, or null if it needs none.
+     */
+    @Nullable String verdict(ChildRecord row) {
+        Claim lost = lostClaim(row);
+        if (lost == null) {
+            return null;
+        }
+        QuarantineMark mark = QuarantineMark.of(lost.error());
+        if (mark != null && mark.parks() || this.member.directory().saidGoodbye(lost.member())) {
+            return markOf(lost);
+        }
+        if (!wasRunning(lost)) {
+            return null;
+        }
+        if (mark == QuarantineMark.ON_TRIAL) {
+            return QuarantineMark.CONFIRMED.text(lost.member());
+        }
+        if (isTemporary(row) && !hasHealthyTwin(row) && !isExplained(lost.member())) {
+            return QuarantineMark.TEMPORARY.text(lost.member());
+        }
+        int crashes = crashes(row, lost);
+        if (crashes >= 2 && standsOut(row)) {
+            return (canSpareMember() ? QuarantineMark.WAITING : QuarantineMark.DEFERRED).text(lost.member());
+        }
+        // Children return to a restarted member, which may keep failing for other
+        // reasons.
+        int limit = this.history.isTaker(row.key(), lost) ? 3 : 5;
+        // If the only member crashes, no member is left to observe the trial.
+        boolean witnessed = this.member.directory().members().size() > 1;
+        return (crashes >= limit && witnessed) ? QuarantineMark.WAITING.text(lost.member()) : null;
+    }
+
+    /** Count the crash, because this member is about to replace or free a lost claim. */
+    void recordTakeover(ChildRecord row) {
+        Claim lost = lostClaim(row);
+        if (lost != null && !this.member.directory().saidGoodbye(lost.member())) {
+            this.history.record(row, lost, crashes(row, lost));
+        }
+    }
+
+    private int crashes(ChildRecord row, Claim lost) {
+        int crashes = this.history.crashes(row, lost);
+        return (crashes > 1 && wasRunning(lost) && !isExplained(lost.member())) ? crashes : 1;
+    }
+
+    /**
+     * Return whether a member was lost during a trial, which clears its other children.
+     */
+    private boolean isExplained(MemberId lost) {
+        return this.explained.computeIfAbsent(lost, (_) -> {
+            Set<String> marks = Set.of(QuarantineMark.ON_TRIAL.text(lost), QuarantineMark.CONFIRMED.text(lost));
+            boolean[] found = { false };
+            this.view.forEach((row) -> found[0] |= row.claims()
+                .stream()
+                .anyMatch((claim) -> claim.error() != null && marks.contains(claim.error())));
+            return found[0];
+        });
+    }
+
+    private @Nullable Claim lostClaim(ChildRecord row) {
+        Claim lost = null;
+        for (Claim claim : row.claims()) {
+            if (claim.role() == Role.ACTIVE && this.member.isGone(claim.member())) {
+                lost = claim;
+            }
+        }
+        return this.window.isZero() ? null : lost;
+    }
+
+    private static boolean wasRunning(Claim claim) {
+        QuarantineMark mark = QuarantineMark.of(claim.error());
+        return (mark == null) ? claim.state() != Claim.State.FAILED : mark == QuarantineMark.ON_TRIAL;
+    }
+
+    private boolean canSpareMember() {
+        return this.member.directory().up().size() > Math.max(1, this.requiredMembers.getAsInt());
+    }
+
+    /** Start no other suspect until this one has had the time to crash this member. */
+    private void extendTurn(LocalChild started) {
+        Duration observed = this.history.timeToCrash(started.key());
+        Duration needed = observed.isZero() ? this.window.dividedBy(4)
+                : observed.multipliedBy(3).dividedBy(2).plus(MIN_TURN);
+        Instant end = this.member.now().plus((needed.compareTo(this.window) < 0) ? needed : this.window);
+        this.turnEnds = end.isAfter(this.turnEnds) ? end : this.turnEnds;
+    }
+
+    private boolean standsOut(ChildRecord row) {
+        if (this.healthy == null) {
+            this.healthy = healthyAmong((_) -> true);
+        }
+        return this.healthy.differFrom(row, LocalMember.epochAt(this.member.now().minus(this.window.multipliedBy(2))));
+    }
+
+    private boolean hasHealthyTwin(ChildRecord row) {
+        if (this.healthyTemporary == null) {
+            this.healthyTemporary = healthyAmong((other) -> isTemporary(other) && lostClaim(other) == null);
+        }
+        return this.healthyTemporary.includeTwinOf(row);
+    }
+
+    private HealthyChildren healthyAmong(Predicate<ChildRecord> candidates) {
+        HealthyChildren found = new HealthyChildren();
+        this.view.forEach((row) -> {
+            if (!row.isRemoved() && !row.isPending() && candidates.test(row) && !isSuspect(row)) {
+                found.add(row);
+            }
+        });
+        return found;
+    }
+
+    private boolean isSuspect(ChildRecord row) {
+        Claim lost = lostClaim(row);
+        int crashes = (lost != null) ? this.history.crashes(row, lost) : this.history.recentCrashes(row.key());
+        return crashes >= 2 || row.claims().stream().anyMatch((claim) -> markOf(claim) != null);
+    }
+
+    private boolean isTemporary(ChildRecord row) {
+        RestartPolicy policy = (row.spec().restart() != null) ? row.spec().restart() : this.defaultPolicy;
+        return policy.mode() == RestartPolicy.Mode.TEMPORARY;
+    }
+
+    /** Finish a round of decisions, before its registry commands are sent. */
+    void flush() {
+        this.explained.clear();
+        this.healthy = null;
+        this.healthyTemporary = null;
+        this.history.flush();
+    }
+
+    /** Hold a new local child back if its claim has a mark; return whether it has. */
+    boolean holds(LocalChild child, Claim claim) {
+        String error = claim.error();
+        QuarantineMark mark = QuarantineMark.of(error);
+        if (error == null || mark == null) {
+            if (this.history.recentCrashes(child.key()) >= 2) {
+                extendTurn(child);
+            }
+            return false;
+        }
+        if (this.window.isZero() || namesPresentMember(error) && mark != QuarantineMark.ON_TRIAL) {
+            child.forgetError();
+            this.member.work().soon(child.key());
+            return false;
+        }
+        child.hold(mark.parks());
+        this.member.work().soon(child.key());
+        if (mark.parks()) {
+            this.member.tell(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
+        }
+        if (!mark.parks() || mark == QuarantineMark.DEFERRED) {
+            this.queue.add(child);
+            this.groupSize = Math.max(this.groupSize, Math.ceilDiv(this.queue.size(), TURNS));
+            scheduleCheck();
+        }
+        return true;
+    }
+
+    /** A member that returns was paused or disconnected, so no child has crashed it. */
+    void membersChanged() {
+        this.history.membersChanged();
+        this.children.all()
+            .filter((child) -> child.phase() == ChildPhase.PARKED
+                    || child.phase() == ChildPhase.WAITING && this.queue.contains(child))
+            .forEach((child) -> {
+                String mark = markOf(child.current());
+                if (mark != null && namesPresentMember(mark)) {
+                    this.member.note("Child " + child.key() + " is released from quarantine: its member has returned.");
+                    release(child, null);
+                }
+            });
+    }
+
+    private boolean namesPresentMember(String mark) {
+        for (Member present : this.member.directory().members()) {
+            if (mark.contains(" " + present.id().value() + ",") || mark.contains(" " + present.id().value() + ".")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void scheduleCheck() {
+        if (!this.checkScheduled) {
+            this.checkScheduled = true;
+            this.member.later(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    private void check() {
+        this.checkScheduled = false;
+        if (!this.member.now().isBefore(this.turnEnds)) {
+            this.onTrial.forEach(this::acquit);
+            this.queue.removeIf((child) -> this.children.get(child.key()) != child || markOf(child.current()) == null);
+            this.onTrial = nextGroup();
+            beginTurn();
+        }
+        if (this.queue.isEmpty() && this.onTrial.isEmpty()) {
+            this.groupSize = 1;
+        }
+        else {
+            scheduleCheck();
+        }
+    }
+
+    /** The oldest children go first: they have run longest without a crash. */
+    private List<LocalChild> nextGroup() {
+        // A member that has just joined may not have its copy of the registry yet.
+        boolean spare = canSpareMember()
+                && this.member.directory().lastArrival().plus(MembershipView.SILENCE).isBefore(this.member.now());
+        List<LocalChild> ready = new ArrayList<>(this.queue);
+        ready
+            .removeIf((child) -> child.phase() != ChildPhase.WAITING && !(spare && child.phase() == ChildPhase.PARKED));
+        return ready.stream().sorted(Comparator.comparingLong(LocalChild::epoch)).limit(this.groupSize).toList();
+    }
+
+    private void beginTurn() {
+        if (this.onTrial.isEmpty()) {
+            return;
+        }
+        this.onTrial.forEach(this::extendTurn);
+        this.member
+            .warn(("Starting a trial of %d suspect(s), beginning with child %s, because members were lost right after "
+                    + "taking them over. %d more wait for their turn (processhub.restart.crash-window).")
+                .formatted(this.onTrial.size(), this.onTrial.getFirst().key(),
+                        this.queue.size() - this.onTrial.size()));
+        String mark = (this.onTrial.size() == 1) ? QuarantineMark.ON_TRIAL.text(this.member.self()) : null;
+        for (LocalChild child : this.onTrial) {
+            this.queue.remove(child);
+            release(child, mark);
+        }
+    }
+
+    /** The reconciler writes the new error text to the registry before the start. */
+    private void release(LocalChild child, @Nullable String mark) {
+        child.release(mark);
+        this.member.work().soon(child.key());
+    }
+
+    private void acquit(LocalChild child) {
+        ChildRecord row = this.view.row(child.key());
+        if (row != null && this.children.get(child.key()) == child) {
+            child.forgetMark();
+            this.member.work().soon(child.key());
+            this.history.record(row, child.current(), 0);
+        }
+    }
+
+}

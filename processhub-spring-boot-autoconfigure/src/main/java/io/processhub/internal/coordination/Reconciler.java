@@ -1,0 +1,265 @@
+package io.processhub.internal.coordination;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.ProcessHubEvent;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.registry.Registry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares, child by child, what should run here with what does, and acts on the
+ * difference. What should run here follows from the row (who holds a claim) and the
+ * owners (who should); events only decide when to look.
+ */
+final class Reconciler {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final QuorumProtocol quorum;
+
+    private final Roles roles;
+
+    private final Restarts restarts;
+
+    private final LateStarts late;
+
+    private final StartRequests starts;
+
+    private final StartRequestHandler orders;
+
+    private final StopRequests stops;
+
+    private final Migration migration;
+
+    private final MoveRequests moveRequests;
+
+    private final Claims claims;
+
+    private final Promotions promotions;
+
+    private final FailedChildRelocator unfit;
+
+    private final ClaimDecisions decisions;
+
+    private final Quarantine quarantine;
+
+    Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
+            Restarts restarts, LateStarts late, StartRequests starts, StartRequestHandler orders, StopRequests stops,
+            MoveRequests moveRequests, Migration migration, Claims claims, Promotions promotions,
+            FailedChildRelocator unfit, ClaimDecisions decisions, Quarantine quarantine) {
+        this.member = member;
+        this.quarantine = quarantine;
+        this.children = children;
+        this.registry = registry;
+        this.quorum = quorum;
+        this.roles = roles;
+        this.restarts = restarts;
+        this.late = late;
+        this.starts = starts;
+        this.orders = orders;
+        this.stops = stops;
+        this.moveRequests = moveRequests;
+        this.migration = migration;
+        this.claims = claims;
+        this.promotions = promotions;
+        this.unfit = unfit;
+        this.decisions = decisions;
+    }
+
+    /**
+     * Looks at children that wait for a look, at most one batch of them, and sends what
+     * follows; answers whether any is left.
+     */
+    boolean round() {
+        List<ChildKey> keys = this.member.work().take(Outbox.BATCH);
+        keys.forEach(this.starts::rowChanged);
+        if (this.quorum.quorums().isMissing()) {
+            keys.forEach(this::suspend);
+        }
+        else {
+            keys.forEach(this::settle);
+            this.decisions.round();
+            this.unfit.round();
+            this.migration.round();
+            this.quorum.grants().releaseUnused(keys);
+        }
+        this.quarantine.flush();
+        this.registry.calls().flush();
+        return !this.member.work().isEmpty();
+    }
+
+    /**
+     * Whether nothing is left to be done for children here. Those that do not stop do not
+     * keep this member from leaving, nor does a quorum that stays away.
+     */
+    boolean hasHandedOver() {
+        if (this.quorum.quorums().isMissing()) {
+            return (this.quorum.quorums().isGivenUp() || !this.quorum.isNeeded())
+                    && this.children.all().allMatch((child) -> child.isStuck() || !child.phase().hasThread());
+        }
+        return this.orders.isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
+                && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
+    }
+
+    /** Whether the only claims of this member are those of children that do not stop. */
+    private boolean holdsNothingButStuckChildren() {
+        return this.children.all().allMatch(LocalChild::isStuck) && this.registry.view()
+            .list(this.member.self(), "", Integer.MAX_VALUE)
+            .stream()
+            .allMatch((row) -> this.children.has(row.key()));
+    }
+
+    /** Without a quorum nothing runs, and nothing else is decided. */
+    private void suspend(ChildKey key) {
+        LocalChild child = this.children.get(key);
+        if (child != null && child.isToRun()) {
+            this.children.abort(child);
+        }
+    }
+
+    private void settle(ChildKey key) {
+        ChildRecord row = this.registry.view().row(key);
+        this.moveRequests.settle(key, row);
+        if (this.registry.calls().isBusy(key) || this.stops.settle(key, row) || this.late.settle(key, row)
+                || this.orders.settle(key, row) || this.registry.updateRequests().settle(key) || row == null) {
+            return;
+        }
+        Claim claim = row.claimOf(this.member.self());
+        LocalChild child = this.children.get(key);
+        if (child != null && (claim == null || !this.promotions.follows(child, row, claim))) {
+            child = lostClaim(row, child, claim);
+        }
+        if (child != null && claim != null) {
+            settleHeld(row, claim, child);
+        }
+        else if (claim != null) {
+            settleGranted(row, claim);
+        }
+        else if (child == null) {
+            this.decisions.addForeign(row);
+        }
+    }
+
+    /** The claim under which the child runs here is no more: it has to end, at once. */
+    private @Nullable LocalChild lostClaim(ChildRecord row, LocalChild child, @Nullable Claim own) {
+        if (!child.phase().hasThread()) {
+            drop(child);
+            if (own == null) {
+                this.children.forgetStop(child.key());
+            }
+            return null;
+        }
+        if (child.isToRun() && !this.migration.isRetiring(row)) {
+            this.member.tell(new ProcessHubEvent.DuplicateResolved(child.key(), child.epoch(),
+                    (own != null) ? own : row.active().orElse(null)));
+            if (!this.quorum.voting().isRequired() && !row.isRemoved() && row.active().isPresent()) {
+                this.member.outbox().add(child.offerState());
+            }
+            this.children.abort(child);
+        }
+        return child;
+    }
+
+    private void drop(LocalChild child) {
+        ChildKey key = child.key();
+        this.children.remove(key);
+        if (this.quorum.lease().epochOf(key) == child.epoch()) {
+            this.quorum.lease().release(key);
+        }
+        this.migration.gone(key);
+    }
+
+    private void settleHeld(ChildRecord row, Claim claim, LocalChild child) {
+        if (row.revision() != child.revision() && !row.isRemoved()) {
+            this.restarts.change(row, child);
+        }
+        if (claim.epoch() != child.epoch()) {
+            settleAhead(row, claim, child);
+            return;
+        }
+        if (claim.incarnation() > child.incarnation() && !row.isRemoved()) {
+            this.restarts.beginRestart(child);
+        }
+        if (child.isToRun() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
+            this.children.abort(child);
+            return;
+        }
+        if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)) {
+            this.restarts.endOutdated(child);
+        }
+        else if (child.phase() == ChildPhase.COMPLETED) {
+            this.registry.calls()
+                .add(new RegistryCommand.Complete(row.key(), claim.member(), claim.epoch(),
+                        this.member.nowAsRemoval()));
+        }
+        else if (row.isRemoved() && !child.phase().hasThread()) {
+            this.claims.release(row, claim);
+        }
+        else if (row.isRemoved() && child.isToRun()) {
+            this.children.stop(child);
+        }
+        else if (child.isUnfit()) {
+            this.unfit.add(row);
+        }
+        else if (!child.report(claim).equals(claim)) {
+            Claim report = child.report(claim);
+            this.registry.calls()
+                .add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), report.state(),
+                        report.incarnation(), report.error()));
+        }
+        else if (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key()) || this.member.isDraining()
+                || this.promotions.concern(row, claim)) {
+            this.decisions.add(row);
+        }
+    }
+
+    /** The child has yet to follow its claim, or to end. */
+    private void settleAhead(ChildRecord row, Claim claim, LocalChild child) {
+        if (child.isToRun() && row.isRemoved()) {
+            this.children.stop(child);
+        }
+        else if (child.phase() == ChildPhase.RUNNING && this.roles.isAhead(row.key(), claim)) {
+            this.claims.renew(row, claim, child.supersededBy());
+        }
+    }
+
+    /**
+     * Someone, perhaps this member, has granted a claim that is not made use of yet. The
+     * holder always obeys.
+     */
+    private void settleGranted(ChildRecord row, Claim claim) {
+        if (row.isRemoved()) {
+            this.claims.release(row, claim);
+        }
+        else if (this.member.isDraining()) {
+            this.decisions.add(row);
+        }
+        else if (!this.member.directory().self().knows(row.spec().type())) {
+            // whoever comes that does may have it, and tries it anew
+            this.claims.release(row, claim);
+        }
+        else if (this.roles.permit(row.key(), claim)) {
+            this.restarts.start(row, claim);
+            // an earlier version hands parked children on as such
+            if (claim.role() == Role.PASSIVE || claim.state() == Claim.State.FAILED) {
+                this.member.work().soon(row.key());
+            }
+        }
+        else if (this.roles.isAhead(row.key(), claim)) {
+            this.claims.renew(row, claim, 0);
+        }
+    }
+
+}

@@ -1,0 +1,269 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.ProcessHubEvent;
+import io.processhub.RestartPolicy;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.quorum.QuorumStatus;
+import io.processhub.internal.registry.Registry;
+import io.processhub.restart.RestartDecision;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the incarnations of this member's children: starts the first one, ends one that
+ * new arguments or somebody's wish have outdated, restarts children when their policies
+ * say so, and tells of those that are parked.
+ */
+final class Restarts {
+
+    /**
+     * Time in which a bean is expected to be built; then the child is shown as starting.
+     */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
+    /** Time after which a child that runs again is thought to have recovered. */
+    private static final Duration RECOVERY = Duration.ofSeconds(2);
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final QuorumStatus quorums;
+
+    private final Roles roles;
+
+    private final Arrivals arrivals;
+
+    private final Quarantine quarantine;
+
+    /** Of children whose specs name none. */
+    private final RestartPolicy defaultPolicy;
+
+    private final Duration retryDelay;
+
+    private final SequencedSet<ChildKey> starting = new LinkedHashSet<>();
+
+    /** Types of permanent children that return at once, each told of once. */
+    private final Set<String> returning = new HashSet<>();
+
+    Restarts(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorums, Roles roles,
+            Arrivals arrivals, Quarantine quarantine, RestartPolicy defaultPolicy, Duration retryDelay) {
+        this.member = member;
+        this.quarantine = quarantine;
+        this.children = children;
+        this.registry = registry;
+        this.quorums = quorums;
+        this.roles = roles;
+        this.arrivals = arrivals;
+        this.defaultPolicy = defaultPolicy;
+        this.retryDelay = retryDelay;
+    }
+
+    void begin() {
+        this.member.later(SLOW, this::markSlow);
+    }
+
+    private void markSlow() {
+        begin();
+        for (ChildKey key : new ArrayList<>(this.starting)) {
+            LocalChild child = this.children.get(key);
+            if (child == null || child.isUp() || child.phase() != ChildPhase.RUNNING) {
+                this.starting.remove(key);
+            }
+            else {
+                child.markOverdue();
+                this.member.work().soon(key);
+            }
+        }
+        this.children.all()
+            .filter((child) -> !child.isUp() && child.phase() == ChildPhase.RUNNING)
+            .forEach((child) -> this.starting.add(child.key()));
+    }
+
+    void up(CoordinatorInput.ChildUp signal) {
+        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        if (child != null) {
+            this.arrivals.up(signal.key(), child.isArriving());
+            child.markUp();
+            if (this.starting.remove(signal.key())) {
+                this.member.work().soon(signal.key());
+            }
+            if (child.hasRecovered(signal.incarnation())) {
+                this.member.later(RECOVERY, () -> recovered(child, signal.incarnation()));
+            }
+        }
+    }
+
+    private void recovered(LocalChild child, int incarnation) {
+        if (child.hasRecovered(incarnation)) {
+            child.forgetError();
+            this.member.work().soon(child.key());
+        }
+    }
+
+    void stuck(CoordinatorInput.ChildStuck signal) {
+        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        if (child != null && child.phase() == ChildPhase.STOPPING) {
+            child.markOverdue();
+            this.member.work().soon(signal.key());
+            this.member.tell(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
+        }
+    }
+
+    void exited(CoordinatorInput.ChildExited signal) {
+        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        if (child == null || !child.phase().hasThread()) {
+            return;
+        }
+        this.member.work().soon(signal.key());
+        RestartDecision decision = child.exited(signal.reason(), this.member.now());
+        if (decision instanceof RestartDecision.Restart restart) {
+            if (child.returnsAtOnce(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
+                this.member.warn("child " + child.key()
+                        + " returned from its run method at once, and is started again and again, as it is permanent;"
+                        + " if children of type " + child.spec().type()
+                        + " may end, let their restart mode be transient");
+            }
+            this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
+        }
+        else if (decision instanceof RestartDecision.Park park && !child.isUnfit()) {
+            this.member.tell(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
+        }
+    }
+
+    /**
+     * Tells the holder of a claim, wherever it is, that its child is to be started anew:
+     * the claim names an incarnation that has not been.
+     */
+    void restart(CoordinatorInput.Restart wish) {
+        ChildRecord row = this.registry.view().row(wish.key());
+        Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(wish.holder());
+        if (claim == null || claim.epoch() != wish.epoch()) {
+            return;
+        }
+        if (this.registry.calls().isBusy(wish.key())) {
+            this.member.later(this.retryDelay, () -> restart(wish));
+            return;
+        }
+        this.registry.calls()
+            .add(new RegistryCommand.Update(wish.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
+                    claim.incarnation() + 1, claim.error()));
+    }
+
+    private void restart(LocalChild child, int after) {
+        boolean waits = child.phase() == ChildPhase.WAITING && child.incarnation() == after;
+        if (!waits || this.children.get(child.key()) != child) {
+            return;
+        }
+        this.member.work().soon(child.key());
+        if (this.quorums.isMissing() || child.isOffered() || !this.roles.permit(child.key(), child.current())) {
+            child.awaitStart();
+        }
+        else {
+            child.again(this.member.now());
+            this.member.outbox().add(child.start());
+            this.member.tell(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
+        }
+    }
+
+    /** Starts the first incarnation of a child on this member. */
+    void start(ChildRecord row, Claim claim) {
+        ChildSpec spec = row.spec();
+        LocalChild child = new LocalChild(row, claim, policy(spec),
+                !this.registry.calls().hasTaken(spec.key(), claim.epoch()), this.member.now());
+        this.arrivals.started(spec.key());
+        boolean arriving = child.isArriving();
+        if (this.quarantine.holds(child, claim)) {
+            // The move is complete, although the child does not run.
+            this.arrivals.up(spec.key(), arriving);
+        }
+        this.children.add(child);
+    }
+
+    /**
+     * Somebody has changed what should run. A child that is down gets another try with
+     * new arguments.
+     */
+    void change(ChildRecord row, LocalChild child) {
+        boolean anew = !Objects.equals(child.spec().args(), row.spec().args());
+        child.change(row, policy(row.spec()));
+        this.children.doubtPlace(row.key());
+        if (anew && !child.phase().hasThread()) {
+            beginRestart(child);
+        }
+    }
+
+    /** The child goes on with new arguments, and its state, when it has ended. */
+    void endOutdated(LocalChild child) {
+        if (child.isWilling() && this.roles.handsOver(child.role())) {
+            this.children.freeze(child, true);
+        }
+        else {
+            this.children.stop(child);
+        }
+    }
+
+    /** Somebody wants another incarnation; it follows when the child has no thread. */
+    void beginRestart(LocalChild child) {
+        child.forgetFailures();
+        child.forgetMark();
+        if (child.isToRun()) {
+            this.children.stop(child);
+        }
+        else if (child.phase() == ChildPhase.WAITING || child.phase() == ChildPhase.PARKED) {
+            child.awaitStart();
+        }
+    }
+
+    /**
+     * A child ends because its state was opened under a greater epoch. If the registry
+     * still says that it belongs here, its claim is renewed under one that is greater
+     * again; else the answer of the map tells who has it.
+     */
+    void superseded(CoordinatorInput.ClaimSuperseded superseded) {
+        LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
+        if (child != null) {
+            child.superseded(superseded.by());
+            if (child.isToRun()) {
+                this.children.abort(child);
+            }
+            this.member.work().soon(child.key());
+        }
+    }
+
+    /**
+     * What answered once that it may not act has perhaps been believed, so it never acts
+     * again. If the child still belongs here, another incarnation takes its place.
+     */
+    void fenced(CoordinatorInput.ChildFenced fenced) {
+        LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());
+        if (child != null && child.isToRun()) {
+            this.children.abort(child);
+        }
+    }
+
+    private RestartPolicy policy(ChildSpec spec) {
+        return (spec.restart() != null) ? spec.restart() : this.defaultPolicy;
+    }
+
+    private @Nullable LocalChild find(ChildKey key, long epoch, int incarnation) {
+        LocalChild child = this.children.get(key);
+        return (child != null && child.is(epoch, incarnation)) ? child : null;
+    }
+
+}

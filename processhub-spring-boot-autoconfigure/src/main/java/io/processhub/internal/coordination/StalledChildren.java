@@ -1,0 +1,187 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.StallStep;
+import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.registry.Registry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds children that should run and have not for 30 s, whatever the cause. Logs and
+ * counts them by the step that they wait for, and has them reconciled again. The step is
+ * derived from the current state, so this does not depend on the notification that may
+ * have been lost.
+ * <p>
+ * A member reports the children that it has claimed; the oldest member also reports those
+ * that no member has claimed. Children that are parked or wait for a restart are left to
+ * their restart policy.
+ */
+final class StalledChildren {
+
+    private static final Duration THRESHOLD = Duration.ofSeconds(30);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(10);
+
+    private static final int MAX_NAMED = 20;
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final Registry registry;
+
+    private final QuorumProtocol quorum;
+
+    private final Roles roles;
+
+    private Map<ChildKey, Stall> stalls = new TreeMap<>();
+
+    private volatile Map<StallStep, Integer> counts = Map.of();
+
+    StalledChildren(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles) {
+        this.member = member;
+        this.children = children;
+        this.registry = registry;
+        this.quorum = quorum;
+        this.roles = roles;
+    }
+
+    private static final class Stall {
+
+        private final Instant since;
+
+        private Instant nextWarning = Instant.MIN;
+
+        private Stall(Instant since) {
+            this.since = since;
+        }
+
+    }
+
+    void begin() {
+        this.member.later(CHECK_INTERVAL, this::check);
+    }
+
+    /** A child has started here, even if it stops again before the next check. */
+    void started(ChildKey key) {
+        this.stalls.remove(key);
+    }
+
+    /** Return the result of the latest check. May be called from any thread. */
+    Map<StallStep, Integer> counts() {
+        return this.counts;
+    }
+
+    private void check() {
+        begin();
+        Instant now = this.member.now();
+        Map<ChildKey, Stall> current = new TreeMap<>();
+        Map<ChildKey, StallStep> overdue = new TreeMap<>();
+        this.registry.view().forEach((row) -> {
+            StallStep step = step(row);
+            if (step != null) {
+                Stall stall = this.stalls.getOrDefault(row.key(), new Stall(now));
+                current.put(row.key(), stall);
+                if (!now.isBefore(stall.since.plus(THRESHOLD))) {
+                    overdue.put(row.key(), step);
+                }
+            }
+        });
+        this.stalls = current;
+        overdue.keySet().forEach(this.children::reconsider);
+        this.member.work().soon(overdue.keySet());
+        overdue.keySet().removeIf((key) -> !this.member.isEldest() && !isClaimedHere(key));
+        report(overdue);
+    }
+
+    private boolean isClaimedHere(ChildKey key) {
+        ChildRecord row = this.registry.view().row(key);
+        return row != null && row.claimOf(this.member.self()) != null;
+    }
+
+    /** Return what a child waits for, or null if it runs or is not expected to. */
+    private @Nullable StallStep step(ChildRecord row) {
+        if (row.isRemoved()) {
+            return null;
+        }
+        Claim claim = row.claimOf(this.member.self());
+        LocalChild child = (claim != null) ? this.children.get(row.key()) : null;
+        if (child != null && child.phase() == ChildPhase.RUNNING && !child.isUp()) {
+            return StallStep.START;
+        }
+        if (child != null && child.phase() == ChildPhase.STOPPING) {
+            return StallStep.STOP;
+        }
+        boolean waitsHere = claim != null && (child == null || child.phase() == ChildPhase.STOPPED);
+        if (!waitsHere && !isUnclaimed(row)) {
+            return null;
+        }
+        if (this.quorum.quorums().isMissing()) {
+            return StallStep.QUORUM;
+        }
+        if (this.registry.calls().isBusy(row.key())) {
+            return StallStep.REGISTRY;
+        }
+        if (claim == null || !waitsHere) {
+            return StallStep.OWNER;
+        }
+        // With its grant, or without the need for one, it waits for a command that fails.
+        boolean granted = !this.roles.isFenced(claim.role()) || this.quorum.lease().epochOf(row.key()) >= claim.epoch();
+        return granted ? StallStep.REGISTRY : StallStep.GRANT;
+    }
+
+    private boolean isUnclaimed(ChildRecord row) {
+        for (Claim claim : row.claims()) {
+            if (this.member.directory().isHere(claim.member())) {
+                return claim.role() == Role.PASSIVE && this.roles.lacksActive(row);
+            }
+        }
+        return true;
+    }
+
+    private void report(Map<ChildKey, StallStep> overdue) {
+        Map<StallStep, Integer> found = new EnumMap<>(StallStep.class);
+        Map<StallStep, List<ChildKey>> due = new EnumMap<>(StallStep.class);
+        overdue.forEach((key, step) -> {
+            found.merge(step, 1, Integer::sum);
+            Stall stall = this.stalls.get(key);
+            if (stall != null && !this.member.now().isBefore(stall.nextWarning)) {
+                stall.nextWarning = this.member.now().plus(REMINDER_INTERVAL);
+                due.computeIfAbsent(step, (_) -> new ArrayList<>()).add(key);
+            }
+        });
+        due.forEach(this::warn);
+        if (found.isEmpty() && !this.counts.isEmpty()) {
+            this.member.note("No child is stalled on this member any more.");
+        }
+        this.counts = Collections.unmodifiableMap(found);
+    }
+
+    private void warn(StallStep step, List<ChildKey> keys) {
+        MemberId holder = (step == StallStep.GRANT) ? this.quorum.table().holderOf(keys.getFirst()) : null;
+        String reserved = (holder == null || holder.equals(this.member.self())) ? ""
+                : " The voters reserve " + keys.getFirst() + " for member " + holder + ".";
+        this.member.warn("Stalled for more than %d s at step '%s', waiting for %s: %d %s%s.%s %s".formatted(
+                THRESHOLD.toSeconds(), step.id(), step.description(), keys.size(),
+                keys.subList(0, Math.min(keys.size(), MAX_NAMED)), (keys.size() > MAX_NAMED) ? " and more" : "",
+                reserved, (step == StallStep.START || step == StallStep.STOP) ? "Their stacks are logged separately."
+                        : "The hub keeps retrying."));
+    }
+
+}

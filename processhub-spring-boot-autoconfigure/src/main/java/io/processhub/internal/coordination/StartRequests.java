@@ -1,0 +1,273 @@
+package io.processhub.internal.coordination;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.quorum.QuorumStatus;
+import io.processhub.internal.registry.Registry;
+
+/**
+ * Starts that the application on this member has asked for, until all answers are in and
+ * the children have their replicas: the first owner of a child answers, and its row tells
+ * of the others.
+ */
+final class StartRequests {
+
+    private final LocalMember member;
+
+    private final Registry registry;
+
+    private final QuorumStatus quorums;
+
+    private final StrategyCalls strategies;
+
+    private final Roles roles;
+
+    private final Map<Long, PendingStart> pending = new LinkedHashMap<>();
+
+    /** Starts of children that have yet to get some of their replicas. */
+    private final Map<ChildKey, PendingStart> growing = new HashMap<>();
+
+    /** Calls that wait for the first quorum. */
+    private final List<CoordinatorInput.Start> waiting = new ArrayList<>();
+
+    private final LateStarts late;
+
+    StartRequests(LocalMember member, Registry registry, QuorumStatus quorums, StrategyCalls strategies, Roles roles,
+            LateStarts late) {
+        this.member = member;
+        this.registry = registry;
+        this.quorums = quorums;
+        this.strategies = strategies;
+        this.roles = roles;
+        this.late = late;
+    }
+
+    void begin(CoordinatorInput.Start call) {
+        PendingStart start = new PendingStart(call);
+        this.late.wanted(call);
+        if (this.quorums.isMissing()) {
+            await(start);
+            return;
+        }
+        if (call.checkExisting() && refuseExisting(start)) {
+            complete(start);
+            return;
+        }
+        long request = call.request();
+        this.pending.put(request, start);
+        this.member.later(call.timeout(), () -> expire(request));
+        this.strategies.refusals(start.unanswered())
+            .forEach((key, reason) -> start.fail(new ChildError.Refused(key, reason)));
+        route(start, start.unanswered());
+        if (this.strategies.copies() > 1) {
+            this.member.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
+        }
+        completeIfDone(start);
+    }
+
+    /** Refuses a start, unless there has been no quorum yet: then it waits for one. */
+    private void await(PendingStart start) {
+        if (!this.quorums.isAwaited()) {
+            refuseForLackOfQuorum(start);
+            return;
+        }
+        this.waiting.add(start.call());
+        long request = start.call().request();
+        this.member.later(start.call().timeout(), () -> giveUp(request));
+    }
+
+    private void giveUp(long request) {
+        for (CoordinatorInput.Start call : List.copyOf(this.waiting)) {
+            if (call.request() == request) {
+                this.waiting.remove(call);
+                refuseForLackOfQuorum(new PendingStart(call));
+            }
+        }
+    }
+
+    private void refuseForLackOfQuorum(PendingStart start) {
+        start.unanswered().forEach((spec) -> start.fail(this.quorums.refusal(spec.key())));
+        complete(start);
+    }
+
+    /** Starts what has waited for the first quorum. */
+    void quorumChanged() {
+        if (!this.quorums.isMissing()) {
+            List<CoordinatorInput.Start> ready = List.copyOf(this.waiting);
+            this.waiting.clear();
+            ready.forEach(this::begin);
+        }
+    }
+
+    private boolean refuseExisting(PendingStart start) {
+        boolean refused = false;
+        for (ChildSpec spec : start.unanswered()) {
+            ChildRecord row = this.registry.view().row(spec.key());
+            if (row != null && !row.isRemoved()) {
+                start.fail(new ChildError.AlreadyExists(spec.key(), row.claims()));
+                refused = true;
+            }
+        }
+        return refused;
+    }
+
+    private void route(PendingStart start, List<ChildSpec> specs) {
+        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
+        if (owners == null) {
+            specs.forEach((spec) -> start.fail(StrategyCalls.unknownOwner(spec.key())));
+            return;
+        }
+        Map<Member, List<ChildSpec>> byOwner = new LinkedHashMap<>();
+        for (ChildSpec spec : specs) {
+            List<Member> owning = owners.getOrDefault(spec.key(), List.of());
+            if (owning.isEmpty()) {
+                start.fail(this.strategies.noOwner(spec.key()));
+            }
+            else {
+                start.ask(spec.key(), owning);
+                byOwner.computeIfAbsent(owning.getFirst(), (owner) -> new ArrayList<>()).add(spec);
+            }
+        }
+        byOwner.forEach((owner, owned) -> send(start, owner, owned));
+    }
+
+    private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
+        String here = this.member.directory().self().node();
+        for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
+            this.member.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
+                    start.call().awaitBuilt(), start.call().unlessStopped()));
+        }
+    }
+
+    void receive(Message.StartAnswer answer) {
+        PendingStart start = this.pending.get(answer.request());
+        if (start == null) {
+            return;
+        }
+        answer.started().forEach((key, claim) -> {
+            ChildSpec spec = start.awaited(key);
+            if (spec != null) {
+                remember(spec, claim, answer.request());
+                start.lacksReplicas(key, List.of(claim));
+                look(start, key);
+            }
+        });
+        answer.errors().forEach(start::fail);
+        completeIfDone(start);
+    }
+
+    /**
+     * What the application is told, this member knows: even if the news of the new row is
+     * late and all who have the row die, the child is not lost. Version 0 gives way to
+     * any real row.
+     */
+    private void remember(ChildSpec spec, Claim claim, long request) {
+        this.registry.learn(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
+    }
+
+    /** The row of a child is another one than before. */
+    void rowChanged(ChildKey key) {
+        PendingStart start = this.growing.get(key);
+        if (start != null) {
+            look(start, key);
+            completeIfDone(start);
+        }
+    }
+
+    /** Whoever waits for the replicas of a child that runs no more waits in vain. */
+    private void look(PendingStart start, ChildKey key) {
+        ChildRecord row = this.registry.view().row(key);
+        boolean runs = row != null && !row.isRemoved() && row.startId() == start.call().request();
+        if (row != null && runs && start.lacksReplicas(key, this.roles.live(row))) {
+            PendingStart former = this.growing.put(key, start);
+            if (former != null && former != start) {
+                former.close(key);
+                completeIfDone(former);
+            }
+        }
+        else {
+            this.growing.remove(key, start);
+            start.close(key);
+        }
+    }
+
+    /**
+     * News may have missed those who are to have a replica, or come from them and have
+     * missed this member: it tells of the children again, and asks the map for them.
+     */
+    private void seekReplicas(long request) {
+        PendingStart start = this.pending.get(request);
+        if (start == null || this.quorums.isMissing()) {
+            return;
+        }
+        for (ChildSpec spec : start.growing()) {
+            ChildRecord row = this.registry.view().row(spec.key());
+            if (row != null && !this.registry.calls().isBusy(spec.key())) {
+                this.member.outbox().publish(row);
+                this.registry.calls().add(RegistryCommand.read(spec.key()));
+            }
+        }
+    }
+
+    /** Asks others for what those who are gone were asked for. */
+    void membersChanged() {
+        for (PendingStart start : List.copyOf(this.pending.values())) {
+            route(start, start.unanswered().stream().filter((spec) -> {
+                Member asked = start.asked(spec.key());
+                return asked == null || !this.member.directory().isHere(asked.id());
+            }).toList());
+            expectReplicas(start, start.growing());
+            completeIfDone(start);
+        }
+    }
+
+    private void expectReplicas(PendingStart start, List<ChildSpec> specs) {
+        Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
+        if (owners != null) {
+            specs.forEach((spec) -> {
+                start.expect(spec.key(), owners.getOrDefault(spec.key(), List.of()));
+                look(start, spec.key());
+            });
+        }
+    }
+
+    private void expire(long request) {
+        PendingStart start = this.pending.get(request);
+        if (start != null) {
+            start.growing().forEach((spec) -> this.growing.remove(spec.key(), start));
+            start.expire();
+            completeIfDone(start);
+        }
+    }
+
+    private void completeIfDone(PendingStart start) {
+        if (start.isOver() && this.pending.remove(start.call().request()) != null) {
+            complete(start);
+        }
+    }
+
+    private void complete(PendingStart start) {
+        // one that undoes no stop may come at any time; to withdraw it would be a stop
+        if (!start.call().unlessStopped()) {
+            this.late.add(start.call().request(), start.doubtful());
+        }
+        this.member.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
+    }
+
+}

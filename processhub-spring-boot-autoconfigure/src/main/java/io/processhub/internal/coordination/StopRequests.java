@@ -1,0 +1,349 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.StopResult;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops that the application on this member has asked for. First the registry map says
+ * that the child should run nowhere, then its holders give up their claims as it ends.
+ */
+final class StopRequests {
+
+    private final LocalMember member;
+
+    private final RegistryView view;
+
+    private final MapCalls calls;
+
+    private final QuorumProtocol quorum;
+
+    private final Map<Long, Pending> pending = new LinkedHashMap<>();
+
+    private final Map<ChildKey, List<Stop>> byKey = new HashMap<>();
+
+    /** Children that nobody holds any more, unless this member is cut off. */
+    private final Set<ChildKey> unconfirmed = new LinkedHashSet<>();
+
+    StopRequests(LocalMember member, RegistryView view, MapCalls calls, QuorumProtocol quorum) {
+        this.member = member;
+        this.view = view;
+        this.calls = calls;
+        this.quorum = quorum;
+    }
+
+    private static final class Pending {
+
+        private final CoordinatorInput.Stop call;
+
+        /** Stamp of its removals, by which an answer is known even after a retry. */
+        private final long begunAt;
+
+        private final Map<ChildKey, Stop> open = new LinkedHashMap<>();
+
+        private final Map<ChildKey, List<MemberId>> stopped = new HashMap<>();
+
+        private final List<ChildError> errors = new ArrayList<>();
+
+        Pending(CoordinatorInput.Stop call, long begunAt) {
+            this.call = call;
+            this.begunAt = begunAt;
+        }
+
+    }
+
+    /** Stop of one child for one call. */
+    private static final class Stop {
+
+        private final Pending call;
+
+        /** Null until the map has confirmed it. */
+        private @Nullable List<MemberId> holders;
+
+        /** Start that is to be undone; null until this member knows of one. */
+        private @Nullable Long startId;
+
+        /** Who held the child under that start, as far as this member knew. */
+        private List<MemberId> before = List.of();
+
+        /** Whether a removal may have been carried out without an answer. */
+        private boolean doubtful;
+
+        private Instant removedAt = Instant.MIN;
+
+        /** When nobody held the child any more, as far as this member knows. */
+        private @Nullable Instant overAt;
+
+        Stop(Pending call) {
+            this.call = call;
+        }
+
+        /** Names the start to undo, unless that is known already. */
+        void means(@Nullable ChildRecord row) {
+            if (this.startId == null && row != null) {
+                this.startId = row.startId();
+                this.before = holders(row);
+            }
+        }
+
+    }
+
+    void begin(CoordinatorInput.Stop call) {
+        Pending pending = new Pending(call, this.member.nowAsRemoval());
+        if (this.quorum.quorums().isMissing()) {
+            call.keys().forEach((key) -> pending.errors.add(this.quorum.quorums().refusal(key)));
+            complete(pending);
+            return;
+        }
+        this.pending.put(call.request(), pending);
+        // children have this time to end when they are told to
+        Duration longestGrace = Duration.ZERO;
+        for (ChildKey key : call.keys()) {
+            ChildRecord row = this.view.row(key);
+            if (row != null && row.spec().shutdown().compareTo(longestGrace) > 0) {
+                longestGrace = row.spec().shutdown();
+            }
+            Stop stop = new Stop(pending);
+            stop.means(row);
+            pending.open.put(key, stop);
+            this.byKey.computeIfAbsent(key, (k) -> new ArrayList<>(1)).add(stop);
+            this.member.work().soon(key);
+        }
+        long request = call.request();
+        this.member.later(call.timeout().plus(longestGrace), () -> expire(request));
+    }
+
+    /** Children for which something is left to do. */
+    Set<ChildKey> keys() {
+        return this.byKey.keySet();
+    }
+
+    /** Goes on with the stops of a child; answers whether a call to the map was begun. */
+    boolean settle(ChildKey key, @Nullable ChildRecord row) {
+        List<Stop> stops = this.byKey.get(key);
+        if (stops == null) {
+            return false;
+        }
+        stops.forEach(this::doubt);
+        Stop next = stops.stream().filter((stop) -> stop.holders == null).findFirst().orElse(null);
+        if (next != null) {
+            this.calls.add(removal(next, key, row));
+            return true;
+        }
+        List.copyOf(stops)
+            .stream()
+            .filter((stop) -> isOver(stop, row) && isConfirmed(key, stop))
+            .forEach((stop) -> stopped(key, stop));
+        return false;
+    }
+
+    /**
+     * Names the start it undoes: until it is carried out, or repeated, the child may have
+     * been started anew.
+     */
+    private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
+        stop.means(row);
+        return (stop.startId == null) ? new RegistryCommand.Remove(key, stop.call.begunAt)
+                : new RegistryCommand.Withdraw(key, stop.startId, stop.call.begunAt);
+    }
+
+    private static List<MemberId> holders(ChildRecord row) {
+        return row.claims().stream().map(Claim::member).toList();
+    }
+
+    /**
+     * A removal from before the quorum was lost, or while it was, is carried out once
+     * more: it was perhaps written to the map of a side that has lost its rows as it was
+     * merged.
+     */
+    private void doubt(Stop stop) {
+        if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
+            stop.holders = null;
+            stop.doubtful = true;
+            stop.overAt = null;
+        }
+    }
+
+    /**
+     * Whether a quorum has been heard since. Others could have taken the child over from
+     * this side of a split, and would not know that it was stopped.
+     */
+    private boolean isConfirmed(ChildKey key, Stop stop) {
+        if (!this.quorum.voting().isRequired()) {
+            return true;
+        }
+        Instant overAt = stop.overAt;
+        if (overAt == null) {
+            stop.overAt = this.member.now();
+            this.quorum.lease().askSoon();
+        }
+        else if (!this.quorum.lease().confirmedAt().isBefore(overAt)) {
+            return true;
+        }
+        this.unconfirmed.add(key);
+        return false;
+    }
+
+    /** Goes on with stops that have waited for that. */
+    void leaseRenewed() {
+        this.member.work().soon(this.unconfirmed);
+        this.unconfirmed.clear();
+    }
+
+    /**
+     * Nobody holds a claim of the child that was removed; it may have been started anew
+     * since.
+     */
+    private boolean isOver(Stop stop, @Nullable ChildRecord row) {
+        return row == null || !Objects.equals(row.startId(), stop.startId)
+                || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isGone(claim.member()));
+    }
+
+    /** It had been stopped before. */
+    private void notFound(ChildKey key, Stop stop) {
+        stop.call.errors.add(new ChildError.NotFound(key));
+        close(key, stop);
+    }
+
+    private void stopped(ChildKey key, Stop stop) {
+        stop.call.stopped.put(key, stop.holders == null ? List.of() : stop.holders);
+        close(key, stop);
+    }
+
+    /**
+     * The map has carried out a command; if it was a removal, those who wait for it are
+     * told.
+     */
+    void answered(RegistryCommand command, @Nullable ChildRecord row) {
+        switch (command) {
+            case RegistryCommand.Remove remove -> answered(remove.key(), remove.now(), null, row);
+            case RegistryCommand.Withdraw withdraw -> answered(withdraw.key(), withdraw.now(), withdraw.startId(), row);
+            default -> {
+                // not ours
+            }
+        }
+    }
+
+    private void answered(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
+        ChildRecord known = this.view.row(key);
+        if (row == null && known != null && !known.isSettled()) {
+            return;
+        }
+        for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
+            if (row != null && !row.isRemoved() && startId != null && startId != row.startId()) {
+                if (startId.equals(stop.startId)) {
+                    startedAnew(key, stop);
+                }
+            }
+            else if (row != null && (row.removedAt() == now || !row.claims().isEmpty())) {
+                stop.startId = row.startId();
+                stop.holders = holders(row);
+                stop.removedAt = this.member.now();
+            }
+            else if (stop.holders == null) {
+                notFound(key, stop);
+            }
+        }
+    }
+
+    /**
+     * The start that was to be undone is over. If that may be the work of this stop, it
+     * has done what it should; else this member knew too little, and the child is still
+     * to be stopped.
+     */
+    private void startedAnew(ChildKey key, Stop stop) {
+        if (stop.doubtful && stop.before.isEmpty()) {
+            notFound(key, stop);
+        }
+        else if (stop.doubtful) {
+            stop.holders = stop.before;
+            stopped(key, stop);
+        }
+        else {
+            stop.startId = null;
+        }
+    }
+
+    /** Nobody knows whether the map has carried out a command, perhaps a removal. */
+    void unanswered(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Remove || command instanceof RegistryCommand.Withdraw) {
+            this.byKey.getOrDefault(command.key(), List.of())
+                .stream()
+                .filter((stop) -> stop.holders == null)
+                .forEach((stop) -> stop.doubtful = true);
+        }
+    }
+
+    /** The durable store did not take the removal: the child stays. */
+    void refused(ChildKey key, String reason) {
+        for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
+            if (stop.holders == null) {
+                stop.call.errors.add(new ChildError.NotStored(key, reason));
+                close(key, stop);
+            }
+        }
+    }
+
+    private void expire(long request) {
+        Pending pending = this.pending.get(request);
+        if (pending != null) {
+            Map.copyOf(pending.open).keySet().stream().sorted().forEach((key) -> timeOut(pending, key));
+        }
+    }
+
+    private void timeOut(Pending pending, ChildKey key) {
+        Stop stop = pending.open.get(key);
+        if (stop != null) {
+            String waitedFor = (stop.holders == null) ? "the registry map"
+                    : String.join(", ", stop.holders.stream().map(MemberId::value).toList());
+            pending.errors.add(new ChildError.TimedOut(key, waitedFor));
+            close(key, stop);
+        }
+    }
+
+    private void close(ChildKey key, Stop stop) {
+        this.byKey.computeIfPresent(key, (k, stops) -> {
+            stops.remove(stop);
+            return stops.isEmpty() ? null : stops;
+        });
+        stop.call.open.remove(key);
+        if (stop.call.open.isEmpty() && this.pending.remove(stop.call.call.request()) != null) {
+            complete(stop.call);
+        }
+    }
+
+    private void complete(Pending pending) {
+        Map<ChildKey, List<MemberId>> stopped = new LinkedHashMap<>();
+        for (ChildKey key : pending.call.keys()) {
+            List<MemberId> members = pending.stopped.get(key);
+            if (members != null) {
+                stopped.put(key, members);
+            }
+        }
+        StopResult result = new StopResult(stopped, pending.errors);
+        this.member.outbox().add(new Effect.CompleteStop(pending.call.request(), result));
+    }
+
+}

@@ -1,0 +1,174 @@
+package io.processhub.internal.durability;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.UnsupportedDatabaseException;
+
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
+import org.springframework.transaction.TransactionDefinition;
+
+/**
+ * Databases that are supported: what differs between them is how a row is inserted or, if
+ * it is there, replaced.
+ */
+public enum Dialect {
+
+    /** H2, in memory, in a file, or a server. */
+    H2("H2", "cast(extract(epoch from current_timestamp) * 1000 as bigint)", """
+            merge into ${table} t using (values (${casts})) s (${columns})
+               on ${same}
+            when matched and ${newer} then update set ${updates}
+            when not matched then insert (${columns}) values (${columns-of-s})"""),
+
+    /**
+     * PostgreSQL 9.5 or later, and what calls itself so. With {@code values} the driver
+     * may make one statement of many, if it is told to rewrite batches, and then nobody
+     * knows which of them had a newer row.
+     */
+    POSTGRESQL("PostgreSQL", "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)", """
+            insert into ${table} as t (${columns}) select ${marks}
+            on conflict (${keys}) do update set ${updates} where ${newer}"""),
+
+    /** MySQL 8 or later. */
+    MYSQL("MySQL", Dialect.MICROSECONDS + " div 1000", Dialect.UNLESS_NEWER),
+
+    /** MariaDB 10.6 or later. */
+    MARIADB("MariaDB", Dialect.MICROSECONDS + " div 1000", Dialect.UNLESS_NEWER);
+
+    private static final String MICROSECONDS = "timestampdiff(microsecond, '1970-01-01 00:00:00', utc_timestamp(6))";
+
+    /**
+     * Both the existence check and the comparison must be part of the insert: under READ
+     * COMMITTED no earlier query can lock a row that does not exist yet. Parameters go
+     * directly into {@code values}, because MySQL truncates those of a derived table to
+     * 65,535 bytes when the statement is prepared on the server.
+     */
+    private static final String UNLESS_NEWER = """
+            insert into ${table} (${columns}) values (${marks})
+            on duplicate key update ${conditional-updates}""";
+
+    private final String product;
+
+    private final String millis;
+
+    private final String replace;
+
+    Dialect(String product, String millis, String replace) {
+        this.product = product;
+        this.millis = millis;
+        this.replace = replace;
+    }
+
+    /**
+     * The one of a database.
+     * @throws UnsupportedDatabaseException if it is none of these
+     * @throws IllegalStateException if it does not answer
+     */
+    public static Dialect of(DataSource database) {
+        try {
+            String product = JdbcUtils.extractDatabaseMetaData(database, (about) -> about.getDatabaseProductName());
+            return of(product);
+        }
+        catch (MetaDataAccessException ex) {
+            throw new IllegalStateException(ex.getMessage(), ex);
+        }
+    }
+
+    /**
+     * Return the dialect for a JDBC product name.
+     * @throws UnsupportedDatabaseException if there is none
+     */
+    static Dialect of(String product) {
+        return Arrays.stream(values())
+            .filter((dialect) -> dialect.product.equalsIgnoreCase(product))
+            .findFirst()
+            .orElseThrow(() -> new UnsupportedDatabaseException(product, supported()));
+    }
+
+    private static String supported() {
+        return Arrays.stream(values()).map((dialect) -> dialect.product).collect(Collectors.joining(" or "));
+    }
+
+    /** What the clock of the database says, in milliseconds since 1970. */
+    String millis() {
+        return this.millis;
+    }
+
+    /**
+     * Return whether an update count of zero identifies a row that {@link #replace}
+     * rejected. In MySQL and MariaDB the count depends on driver options, and does not
+     * distinguish a rejected row from an identical one.
+     */
+    public boolean countsRejectedRows() {
+        return this != MYSQL && this != MARIADB;
+    }
+
+    /**
+     * How transactions are kept apart. MySQL would lock more than the rows that are
+     * written; others stay as they are, since Spring asks PostgreSQL by a statement of
+     * its own, each time.
+     */
+    int isolation() {
+        return (this == MYSQL || this == MARIADB) ? TransactionDefinition.ISOLATION_READ_COMMITTED
+                : TransactionDefinition.ISOLATION_DEFAULT;
+    }
+
+    /** Where the script stands that makes the tables. */
+    public String script() {
+        return "schema-" + family() + ".sql";
+    }
+
+    /** Where the script stands that makes the table of the arbiter. */
+    public String arbiterScript() {
+        return "arbiter-" + family() + ".sql";
+    }
+
+    private String family() {
+        return ((this == MARIADB) ? MYSQL : this).name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Statement that inserts a row, or replaces the one with the same keys if it is not
+     * newer. Its parameters are the columns in their order.
+     */
+    public String replace(Columns columns) {
+        String newest = (this == POSTGRESQL) ? "excluded" : "s";
+        return this.replace.replace("${table}", columns.table())
+            .replace("${casts}", columns.each("cast(? as %2$s)"))
+            .replace("${marks}", columns.each("?"))
+            .replace("${columns}", columns.each("%1$s"))
+            .replace("${columns-of-s}", columns.each("s.%1$s"))
+            .replace("${keys}", String.join(", ", columns.keys()))
+            .replace("${same}",
+                    columns.keys()
+                        .stream()
+                        .map((key) -> "t." + key + " = s." + key)
+                        .collect(Collectors.joining(" and ")))
+            .replace("${updates}", columns.others("%1$s = " + newest + ".%1$s"))
+            .replace("${conditional-updates}", conditionalUpdates(columns))
+            .replace("${newer}", columns.notNewer("t.%s", newest + ".%s"));
+    }
+
+    /**
+     * MySQL evaluates assignments from left to right, and each one sees the results of
+     * those before it. The version is assigned first: once it equals the new version, the
+     * condition stays true for the remaining columns.
+     */
+    private static String conditionalUpdates(Columns columns) {
+        String condition = columns.notNewer("%s", "values(%s)");
+        return columns.types()
+            .keySet()
+            .stream()
+            .filter((column) -> !columns.keys().contains(column))
+            .sorted(Comparator.comparing((column) -> !column.equals("version")))
+            .map((column) -> "%1$s = if(%2$s, values(%1$s), %1$s)".formatted(column, condition))
+            .collect(Collectors.joining(", "));
+    }
+
+}

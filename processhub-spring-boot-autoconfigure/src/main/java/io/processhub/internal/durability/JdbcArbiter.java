@@ -1,0 +1,287 @@
+package io.processhub.internal.durability;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+
+import javax.sql.DataSource;
+
+import io.processhub.MemberId;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.protocol.ArbiterRecord;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.runtime.Arbiter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a database say who votes: one row for each hub, and one connection that is kept, so
+ * that no pool that is exhausted can delay an answer. Each change is one statement that
+ * names the ruling it replaces. May be used from any thread, by one at a time.
+ *
+ * <p>
+ * The column {@code seen} is positive once a voter has confirmed the ruling. It is 0 or 1
+ * if the outage time applies; otherwise its magnitude is the ruling's timeout in
+ * milliseconds. Earlier versions read every value but 1 as unconfirmed and overwrite it
+ * with 0 or 1, both of which only make other members wait longer.
+ */
+public final class JdbcArbiter implements Arbiter {
+
+    private final DataSource database;
+
+    private final String table;
+
+    private final String hubId;
+
+    private final Duration limit;
+
+    private final AtomicReference<@Nullable Connection> kept = new AtomicReference<>();
+
+    private volatile @Nullable Dialect dialect;
+
+    /**
+     * Arbiter of one hub. Does not ask the database anything yet.
+     * @param database gives connections that nobody else waits for
+     * @param limit how long an answer may take
+     */
+    public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit) {
+        this.database = database;
+        this.table = tables.arbiterTable();
+        this.hubId = hubId;
+        this.limit = limit;
+    }
+
+    @Override
+    public CompletionStage<@Nullable ArbiterRecord> ask(Effect.AskArbiter question) {
+        CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
+        Thread.ofVirtual().name("processhub-arbiter-" + this.hubId).start(() -> {
+            try {
+                answer.complete(inTime(question));
+            }
+            catch (SQLException | RuntimeException | Error ex) {
+                answer.completeExceptionally(ex);
+            }
+        });
+        return answer;
+    }
+
+    /** A database that hangs keeps its thread and its connection, not who asks it. */
+    private @Nullable ArbiterRecord inTime(Effect.AskArbiter question) throws SQLException {
+        AtomicReference<@Nullable Connection> used = new AtomicReference<>();
+        CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
+        Thread.ofVirtual().name("processhub-ruling-" + this.hubId).start(() -> {
+            try {
+                answer.complete(decide(question, used));
+            }
+            catch (SQLException | RuntimeException | Error ex) {
+                answer.completeExceptionally(ex);
+            }
+        });
+        try {
+            return answer.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        catch (TimeoutException ex) {
+            Connection hanging = used.getAndSet(null);
+            if (hanging != null) {
+                // some drivers ask the database to end it, and wait for that
+                Thread.ofVirtual().name("processhub-abort").start(() -> abort(hanging));
+            }
+            throw new SQLException("no answer within " + this.limit.toMillis() + " ms", ex);
+        }
+        catch (ExecutionException ex) {
+            throw (ex.getCause() instanceof SQLException failure) ? failure : new SQLException(ex.getCause());
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", ex);
+        }
+    }
+
+    private static void abort(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+        }
+        catch (SQLException ex) {
+            // it is broken already
+        }
+    }
+
+    /**
+     * Uses the connection that is kept, or another one; keeps it if it is good, and
+     * closes it otherwise, however late that is: a database that was away has no room for
+     * more.
+     */
+    private @Nullable ArbiterRecord decide(Effect.AskArbiter question, AtomicReference<@Nullable Connection> used)
+            throws SQLException {
+        Connection known = this.kept.getAndSet(null);
+        Connection connection = (known != null) ? known : this.database.getConnection();
+        used.set(connection);
+        boolean good = false;
+        try {
+            ArbiterRecord ruling = decide(question, connection);
+            good = used.compareAndSet(connection, null) && this.kept.compareAndSet(null, connection);
+            return ruling;
+        }
+        finally {
+            if (!good) {
+                close(connection);
+            }
+        }
+    }
+
+    private static void close(Connection connection) {
+        try {
+            connection.close();
+        }
+        catch (SQLException ex) {
+            // it is broken already
+        }
+    }
+
+    private @Nullable ArbiterRecord decide(Effect.AskArbiter question, Connection connection) throws SQLException {
+        connection.setAutoCommit(true);
+        String now = dialect(connection).millis();
+        VoterSet next = question.next();
+        if (next == null && question.number() > 0) {
+            confirm(connection, question, now);
+        }
+        else if (next != null && question.number() == 0) {
+            insert(connection, question, next, now);
+        }
+        else if (next != null) {
+            replace(connection, question, next, now);
+        }
+        return read(connection, now);
+    }
+
+    /** Uses the given connection, because the pool may have no second one. */
+    private Dialect dialect(Connection connection) throws SQLException {
+        Dialect known = this.dialect;
+        if (known == null) {
+            known = Dialect.of(connection.getMetaData().getDatabaseProductName());
+            this.dialect = known;
+        }
+        return known;
+    }
+
+    /** Changes the timestamp even if the clock has stepped back to its last value. */
+    private void confirm(Connection connection, Effect.AskArbiter question, String now) throws SQLException {
+        try (PreparedStatement statement = connection
+            .prepareStatement("update " + this.table + " set seen = ?, confirmed_at = case when confirmed_at = " + now
+                    + " then confirmed_at + 1 else " + now + " end where hub_id = ? and ruling = ?")) {
+            statement.setInt(1, Math.max(1, timeoutMillis(question)));
+            statement.setString(2, this.hubId);
+            statement.setLong(3, question.number());
+            statement.executeUpdate();
+        }
+    }
+
+    private static int timeoutMillis(Effect.AskArbiter question) {
+        return Math.toIntExact(question.timeout().toMillis());
+    }
+
+    private void insert(Connection connection, Effect.AskArbiter question, VoterSet next, String now)
+            throws SQLException {
+        try (PreparedStatement statement = connection
+            .prepareStatement("insert into " + this.table + " (seen, ruling, voters, epoch_floor, hub_id, confirmed_at)"
+                    + " values (?, ?, ?, ?, ?, " + now + ")")) {
+            set(statement, question, next);
+            statement.executeUpdate();
+        }
+        catch (SQLException ex) {
+            if (!isDuplicate(ex)) {
+                throw ex;
+            }
+            // somebody else was quicker
+        }
+    }
+
+    private static boolean isDuplicate(SQLException failure) {
+        return failure instanceof SQLIntegrityConstraintViolationException
+                || String.valueOf(failure.getSQLState()).startsWith("23");
+    }
+
+    private void replace(Connection connection, Effect.AskArbiter question, VoterSet next, String now)
+            throws SQLException {
+        Instant confirmedAt = question.confirmedAt();
+        try (PreparedStatement statement = connection.prepareStatement("update " + this.table
+                + " set seen = ?, ruling = ?, voters = ?, epoch_floor = ?, confirmed_at = " + now
+                + " where hub_id = ? and ruling = ?" + ((confirmedAt != null) ? " and confirmed_at = ?" : ""))) {
+            set(statement, question, next);
+            statement.setLong(6, question.number());
+            if (confirmedAt != null) {
+                statement.setLong(7, confirmedAt.toEpochMilli());
+            }
+            statement.executeUpdate();
+        }
+    }
+
+    private void set(PreparedStatement statement, Effect.AskArbiter question, VoterSet next) throws SQLException {
+        statement.setInt(1, -timeoutMillis(question));
+        statement.setLong(2, next.term().ballot());
+        statement.setString(3, text(next));
+        statement.setLong(4, next.floor());
+        statement.setString(5, this.hubId);
+    }
+
+    private @Nullable ArbiterRecord read(Connection connection, String now) throws SQLException {
+        try (PreparedStatement statement = connection
+            .prepareStatement("select ruling, voters, epoch_floor, seen, confirmed_at, " + now + " from " + this.table
+                    + " where hub_id = ?")) {
+            statement.setString(1, this.hubId);
+            try (ResultSet row = statement.executeQuery()) {
+                if (!row.next()) {
+                    return null;
+                }
+                int seen = row.getInt(4);
+                return new ArbiterRecord(VoterSet.ruled(row.getLong(1), voters(row.getString(2)), row.getLong(3)),
+                        seen > 0, Instant.ofEpochMilli(row.getLong(5)), Instant.ofEpochMilli(row.getLong(6)),
+                        Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)));
+            }
+        }
+    }
+
+    /** Each voter in a line of its own, after the number of the ruling that let it in. */
+    private static String text(VoterSet electorate) {
+        StringBuilder text = new StringBuilder();
+        electorate.voters()
+            .forEach((address, letIn) -> text.append(letIn.ballot())
+                .append(' ')
+                .append(electorate.letIn().get(address))
+                .append('\n'));
+        return text.toString();
+    }
+
+    private static SequencedMap<MemberId, Term> voters(@Nullable String text) {
+        SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
+        // Oracle and its like make no difference between no text and an empty one
+        String lines = (text == null) ? "" : text;
+        lines.lines().forEach((line) -> {
+            int end = line.indexOf(' ');
+            voters.put(new MemberId(line.substring(end + 1)), new Term(Long.parseLong(line.substring(0, end)), "", 0));
+        });
+        return voters;
+    }
+
+    @Override
+    public void release() {
+        Connection connection = this.kept.getAndSet(null);
+        if (connection != null) {
+            close(connection);
+        }
+    }
+
+}

@@ -1,0 +1,102 @@
+package io.processhub.internal.event;
+
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import org.slf4j.Logger;
+
+/**
+ * Tells of events, one after the other, on a thread of its own, so that whoever listens
+ * holds up nobody. If listeners are too slow for too long, events are left out rather
+ * than piled up. Safe for many threads.
+ */
+public final class EventQueue implements AutoCloseable {
+
+    private static final Logger log = EscapingLogger.of(EventQueue.class);
+
+    /** Some 20 MB of them. */
+    private static final int MOST_WAITING = 50_000;
+
+    private static final long LAST_EVENTS_SECONDS = 1;
+
+    private final String name;
+
+    private final Duration blockedAfter;
+
+    private final ThreadPoolExecutor executor;
+
+    private final AtomicLong left = new AtomicLong();
+
+    /** Queue for listeners of this kind, which also names its thread. */
+    public EventQueue(String name) {
+        this(name, MOST_WAITING, Duration.ofSeconds(10));
+    }
+
+    EventQueue(String name, int most, Duration blockedAfter) {
+        this.blockedAfter = blockedAfter;
+        this.name = name;
+        this.executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(most),
+                Threads.virtual("processhub-" + name));
+    }
+
+    /** Takes what tells of an event; returns at once. */
+    public void add(Runnable telling) {
+        try {
+            this.executor.execute(() -> deliver(telling));
+        }
+        catch (RejectedExecutionException ex) {
+            if (this.executor.isShutdown()) {
+                log.debug("the hub is gone; no {} hear of its last events", this.name);
+            }
+            else if (this.left.getAndIncrement() == 0) {
+                log.warn("{} are too slow: {} events wait for them, and further ones are left out", this.name,
+                        this.executor.getQueue().size());
+            }
+            return;
+        }
+        long missed = (this.left.get() > 0) ? this.left.getAndSet(0) : 0;
+        if (missed > 0) {
+            log.warn("{} have missed {} events", this.name, missed);
+        }
+    }
+
+    /** Use a new thread for each event, so that no thread-local values carry over. */
+    private void deliver(Runnable delivery) {
+        Thread thread = Threads.virtual("processhub-" + this.name).start(delivery);
+        try {
+            if (!thread.join(this.blockedAfter)) {
+                Throwable stack = new Throwable("Stack of the blocked listener");
+                stack.setStackTrace(thread.getStackTrace());
+                log.warn("One of the {} has been blocked for {} s. Later events wait until it returns.", this.name,
+                        this.blockedAfter.toSeconds(), stack);
+                thread.join();
+            }
+        }
+        catch (InterruptedException ex) {
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits a moment for listeners to hear of the end of the hub. */
+    @Override
+    public void close() {
+        this.executor.shutdown();
+        try {
+            if (this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS)) {
+                return;
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        this.executor.shutdownNow();
+    }
+
+}

@@ -1,0 +1,78 @@
+package io.processhub.internal.hazelcast;
+
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.function.Supplier;
+
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.instance.impl.Node;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.slf4j.Logger;
+
+/**
+ * Reports a member that was given peers and is alone. Such a member looks healthy, and
+ * under {@code divergence} it runs every child a second time. Supplies the peers that the
+ * latest search looked for.
+ */
+final class PeerMonitor extends MembershipAdapter implements Supplier<List<String>> {
+
+    private static final Logger log = EscapingLogger.of(PeerMonitor.class);
+
+    private volatile List<String> peers = List.of();
+
+    private boolean warned;
+
+    /** Members that leave later are logged by the hub. */
+    private boolean reached;
+
+    @Override
+    public List<String> get() {
+        return this.peers;
+    }
+
+    void searching(List<String> peers) {
+        this.peers = List.copyOf(peers);
+    }
+
+    /** Called after each attempt to join or to find another cluster. */
+    synchronized void searched(Node node) {
+        if (node.getClusterService().getSize() > 1) {
+            reached();
+        }
+        else if (node.getClusterService().isJoined() && !this.reached && !this.warned && !this.peers.isEmpty()) {
+            this.warned = true;
+            log.warn(
+                    "Member {} has reached none of its peers {}. It forms a cluster of its own and keeps trying. This is"
+                            + " expected for the first member to start; otherwise check processhub.cluster.join, DNS, the"
+                            + " firewall, and that all members have the same cluster name and secret.{}",
+                    ListedMembers.format(node.getThisAddress().getHost(), node.getThisAddress().getPort()), this.peers,
+                    isOnLoopback(node) ? " It listens on loopback, which other machines cannot reach:"
+                            + " see processhub.cluster.bind-address." : "");
+        }
+    }
+
+    private static boolean isOnLoopback(Node node) {
+        try {
+            return node.getThisAddress().getInetAddress().isLoopbackAddress();
+        }
+        catch (UnknownHostException ex) {
+            return false;
+        }
+    }
+
+    @Override
+    public synchronized void memberAdded(MembershipEvent event) {
+        if (!event.getMember().localMember()) {
+            reached();
+        }
+    }
+
+    private void reached() {
+        if (this.warned && !this.reached) {
+            log.info("This member has now reached its peers.");
+        }
+        this.reached = true;
+    }
+
+}

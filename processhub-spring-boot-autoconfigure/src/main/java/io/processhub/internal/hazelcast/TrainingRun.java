@@ -1,0 +1,43 @@
+package io.processhub.internal.hazelcast;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.config.ServerSocketEndpointConfig;
+import io.processhub.internal.runtime.EscapingLogger;
+
+/**
+ * A JVM that halts as soon as its application context is refreshed, typically to create a
+ * CDS archive or an AOT cache. Its Hazelcast member still starts, so that its classes are
+ * recorded, but it must not join a live cluster and then vanish with a part of the data.
+ */
+public final class TrainingRun {
+
+    private static final String EXIT = "spring.context.exit";
+
+    private TrainingRun() {
+    }
+
+    /** In a training run, keep the member from joining others or taking their ports. */
+    public static void isolate(Config config) {
+        if (!"onRefresh".equalsIgnoreCase(System.getProperty(EXIT))
+                || config.getUserContext().put(EXIT, true) != null) {
+            return;
+        }
+        EscapingLogger.of(TrainingRun.class).info("Training run ({}=onRefresh): this member joins no cluster.", EXIT);
+        config.setProperty("hazelcast.discovery.enabled", "false");
+        config.getNetworkConfig().setPort(0).setJoin(noJoin());
+        config.getAdvancedNetworkConfig().setJoin(noJoin()).getEndpointConfigs().values().forEach((endpoint) -> {
+            if (endpoint instanceof ServerSocketEndpointConfig server) {
+                server.setPort(0);
+            }
+        });
+    }
+
+    private static JoinConfig noJoin() {
+        JoinConfig join = new JoinConfig();
+        join.getAutoDetectionConfig().setEnabled(false);
+        join.getMulticastConfig().setEnabled(false);
+        return join;
+    }
+
+}

@@ -1,0 +1,42 @@
+package io.processhub.internal.hazelcast;
+
+import com.hazelcast.nio.serialization.DataSerializableFactory;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import io.processhub.hazelcast.map.HigherEpochMergePolicy;
+import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.delivery.Delivery;
+import io.processhub.internal.hazelcast.map.ReadIfDifferent;
+import io.processhub.internal.hazelcast.map.RegistryBackupProcessor;
+import io.processhub.internal.hazelcast.map.RegistryBucket;
+import io.processhub.internal.hazelcast.map.RegistryEntryProcessor;
+import io.processhub.internal.hazelcast.map.RowList;
+import io.processhub.internal.hazelcast.map.StateBackupProcessor;
+import io.processhub.internal.hazelcast.map.StateBatch;
+import io.processhub.internal.hazelcast.map.StateEntry;
+import io.processhub.internal.hazelcast.map.StateEntryProcessor;
+import io.processhub.internal.hazelcast.map.StateKey;
+import io.processhub.internal.hazelcast.wire.WireType;
+
+/** Makes empty instances for Hazelcast to read into. */
+public final class WireFactory implements DataSerializableFactory {
+
+    @Override
+    public IdentifiedDataSerializable create(int id) {
+        return switch (WireType.of(id)) {
+            case BUCKET -> new RegistryBucket();
+            case APPLY_COMMANDS -> new RegistryEntryProcessor();
+            case STORE_ROWS -> new RegistryBackupProcessor();
+            case ROW_LIST -> new RowList();
+            case DELIVERY -> new Delivery();
+            case MERGE_POLICY -> new HigherEpochMergePolicy();
+            case STATE -> new StateEntry();
+            case STATE_BATCH -> new StateBatch();
+            case APPLY_STATE_COMMANDS -> new StateEntryProcessor();
+            case STORE_STATES -> new StateBackupProcessor();
+            case STATE_MERGE_POLICY -> new NewerStateMergePolicy();
+            case READ_IF_DIFFERENT -> new ReadIfDifferent();
+            case STATE_KEY -> new StateKey();
+        };
+    }
+
+}

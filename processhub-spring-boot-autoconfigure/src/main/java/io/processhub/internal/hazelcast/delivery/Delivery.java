@@ -1,0 +1,128 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import com.hazelcast.spi.exception.TargetNotMemberException;
+import com.hazelcast.spi.impl.operationservice.ExceptionAction;
+import com.hazelcast.spi.impl.operationservice.Operation;
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.LogRateLimiter;
+import org.slf4j.Logger;
+
+/**
+ * Hands messages to a hub on another node, in order. Answers whether the hub is there. An
+ * operation of Hazelcast itself, since its executor service wakes one thread more on each
+ * side: a task there and back takes twice as long.
+ */
+public final class Delivery extends Operation implements IdentifiedDataSerializable {
+
+    private static final Logger log = EscapingLogger.of(Delivery.class);
+
+    private static final LogRateLimiter REPETITIONS = new LogRateLimiter();
+
+    private record Content(String hubId, boolean urgent, List<byte[]> messages) {
+    }
+
+    private String hubId = "";
+
+    private boolean urgent;
+
+    private List<Parcel> sent = List.of();
+
+    private final List<Message> received = new ArrayList<>();
+
+    private boolean heard;
+
+    public Delivery() {
+    }
+
+    /**
+     * Delivery to the hub of that name on any node.
+     * @param urgent whether it overtakes what else is on its way to that node
+     */
+    public Delivery(String hubId, boolean urgent, List<Parcel> sent) {
+        this.hubId = hubId;
+        this.urgent = urgent;
+        this.sent = sent;
+    }
+
+    /** Where a hub's listener is found in the user context of its Hazelcast instance. */
+    static String address(String hubId) {
+        return "processhub.hub." + hubId;
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return this.urgent;
+    }
+
+    @Override
+    public void run() {
+        Object hub = getNodeEngine().getHazelcastInstance().getUserContext().get(address(this.hubId));
+        if (hub instanceof Cluster.Listener listener) {
+            this.received.forEach(listener::received);
+            this.heard = true;
+        }
+    }
+
+    @Override
+    public Object getResponse() {
+        return this.heard;
+    }
+
+    /** Not tried again: who comes to the address next is another node. */
+    @Override
+    public ExceptionAction onInvocationException(Throwable failure) {
+        return (failure instanceof TargetNotMemberException) ? ExceptionAction.THROW_EXCEPTION
+                : super.onInvocationException(failure);
+    }
+
+    @Override
+    public int getFactoryId() {
+        return WireType.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return WireType.DELIVERY.id();
+    }
+
+    @Override
+    protected void writeInternal(ObjectDataOutput out) throws IOException {
+        List<byte[]> messages = new ArrayList<>(this.sent.size());
+        this.sent.forEach((parcel) -> messages.add(parcel.bytes()));
+        Wire.write(out, new Content(this.hubId, this.urgent, messages));
+    }
+
+    @Override
+    protected void readInternal(ObjectDataInput in) throws IOException {
+        Content content = Wire.read(in, Content.class);
+        this.hubId = content.hubId();
+        this.urgent = content.urgent();
+        content.messages().forEach(this::read);
+    }
+
+    /** Messages may get lost, so one that only other versions know is left out. */
+    private void read(byte[] message) {
+        try {
+            this.received.add(Wire.value(Message.class, message));
+        }
+        catch (RuntimeException ex) {
+            String again = REPETITIONS.next(String.valueOf(ex.getMessage()), ex, System.nanoTime());
+            if (again != null) {
+                log.warn("a message is left out that a member of another version has sent{}: {}", again,
+                        ex.getMessage());
+            }
+        }
+    }
+
+}

@@ -1,0 +1,253 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.util.ConcurrencyUtil;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Cluster of the members of a Hazelcast instance; a node's id is its member UUID, a new
+ * one after each merge. One for each hub of an instance. May be used from any thread. The
+ * listener is called by threads of Hazelcast, and by the sender for messages to this
+ * node. Does not shut the instance down.
+ */
+public final class HazelcastCluster implements Cluster {
+
+    /** Attribute by which nodes tell each other the number of their protocol. */
+    static final String PROTOCOL = "processhub.protocol";
+
+    private static final String PEERS = "processhub.peers";
+
+    private static final Logger log = EscapingLogger.of(HazelcastCluster.class);
+
+    private final HazelcastInstanceProxy hazelcast;
+
+    private final String hubId;
+
+    private final Map<String, DeliveryQueues> queues = new ConcurrentHashMap<>();
+
+    private volatile @Nullable ClusterWatch watch;
+
+    /**
+     * Cluster of a hub.
+     * @throws IllegalArgumentException if the instance is not a member but a client
+     */
+    public HazelcastCluster(HazelcastInstance hazelcast, String hubId) {
+        if (!(hazelcast instanceof HazelcastInstanceProxy member)) {
+            throw new IllegalArgumentException(
+                    "Hazelcast instance '" + hazelcast.getName() + "': " + hazelcast.getClass().getName()
+                            + " (expected: a member, as Hazelcast.newHazelcastInstance makes it)");
+        }
+        this.hazelcast = member;
+        this.hubId = hubId;
+    }
+
+    /**
+     * Has a node tell the others the number of its protocol when it joins, also if it
+     * runs no hub: it has a part of the maps.
+     */
+    public static void tellProtocol(Config config) {
+        config.getMemberAttributeConfig().setAttribute(PROTOCOL, String.valueOf(Message.PROTOCOL));
+    }
+
+    /** Register the source of the peers that a member is searching for. */
+    public static void reportPeers(Config config, Supplier<List<String>> peers) {
+        config.getUserContext().put(PEERS, peers);
+    }
+
+    /**
+     * Begins to listen.
+     * @throws IllegalStateException if a hub of this id listens already on this Hazelcast
+     * instance
+     */
+    @Override
+    public void open(Listener listener) {
+        if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
+            throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"
+                    + this.hazelcast.getName() + "' (expected: another id for each hub of an instance)");
+        }
+        ClusterWatch opened = new ClusterWatch(this.hazelcast, listener, this.queues.keySet()::retainAll);
+        this.watch = opened;
+        opened.open();
+    }
+
+    @Override
+    public void close() {
+        ClusterWatch opened = this.watch;
+        if (opened != null) {
+            this.watch = null;
+            try {
+                opened.close();
+                this.hazelcast.getUserContext().remove(Delivery.address(this.hubId));
+            }
+            catch (HazelcastInstanceNotActiveException ex) {
+                log.debug("nothing to close, the instance has ended", ex);
+            }
+        }
+    }
+
+    @Override
+    public String address() {
+        InetSocketAddress address = this.hazelcast.getCluster().getLocalMember().getSocketAddress();
+        // without the interface, which is a name of this machine
+        String host = address.getAddress().getHostAddress().replaceFirst("%.*", "");
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    }
+
+    @Override
+    public Instant time() {
+        return Instant.ofEpochMilli(this.hazelcast.getCluster().getClusterTime());
+    }
+
+    @Override
+    public List<String> unreachedPeers() {
+        try {
+            if (this.hazelcast.getCluster().getMembers().size() == 1
+                    && this.hazelcast.getUserContext().get(PEERS) instanceof Supplier<?> source
+                    && source.get() instanceof List<?> peers) {
+                return peers.stream().map(String::valueOf).toList();
+            }
+        }
+        catch (HazelcastInstanceNotActiveException ex) {
+            log.debug("No peers to report: the Hazelcast instance has shut down.", ex);
+        }
+        return List.of();
+    }
+
+    @Override
+    public void send(Map<String, List<Message>> mail) {
+        IdentityHashMap<Message, Parcel> parcels = new IdentityHashMap<>();
+        mail.forEach((node, messages) -> post(node,
+                messages.stream().map((message) -> parcels.computeIfAbsent(message, Parcel::new)).toList()));
+    }
+
+    @Override
+    public void send(String node, Message message) {
+        post(node, List.of(new Parcel(message)));
+    }
+
+    private void post(String node, List<Parcel> parcels) {
+        try {
+            Member member = member(node);
+            if (member == null) {
+                log.debug("{} messages to node {} dropped: not in the cluster", parcels.size(), node);
+                undelivered(parcels);
+            }
+            else if (member.localMember()) {
+                parcels.forEach((parcel) -> deliverHere(parcel.message()));
+            }
+            else {
+                this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, this::deliver)).send(parcels);
+            }
+        }
+        catch (RuntimeException ex) {
+            log.debug("{} messages to node {} dropped", parcels.size(), node, ex);
+        }
+    }
+
+    @Override
+    public void remove(String node) {
+        Member member = member(node);
+        if (member != null) {
+            here().getClusterService().suspectMember(member, "too few of the others hear it", true);
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return this.queues.values().stream().allMatch((to) -> to.others().isIdle());
+    }
+
+    private void deliverHere(Message message) {
+        if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
+            listener.received(message);
+        }
+    }
+
+    private void absent(String node) {
+        if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
+            listener.absent(node);
+        }
+    }
+
+    private void undelivered(List<Parcel> parcels) {
+        if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
+            parcels.forEach((parcel) -> listener.undelivered(parcel.message()));
+        }
+    }
+
+    private CompletableFuture<?> deliver(String node, boolean urgent, List<Parcel> parcels) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        invoke(node, new Delivery(this.hubId, urgent, parcels), answer);
+        answer.thenAccept((heard) -> {
+            if (!heard) {
+                absent(node);
+                undelivered(parcels);
+            }
+        });
+        // senders are told even if the queue has ceased to wait for the answer
+        return answer.copy();
+    }
+
+    private void invoke(String node, Delivery delivery, CompletableFuture<Boolean> answer) {
+        try {
+            Member member = member(node);
+            if (member == null) {
+                throw new IllegalStateException("not in the cluster");
+            }
+            here().getNodeEngine()
+                .getOperationService()
+                .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery, member.getAddress())
+                // also from threads that tell of an answer, which begin the next delivery
+                .setAsync()
+                .<Boolean>invoke()
+                .whenCompleteAsync((heard, failure) -> complete(answer, heard, failure), ConcurrencyUtil.CALLER_RUNS);
+        }
+        catch (RuntimeException ex) {
+            answer.completeExceptionally(ex);
+        }
+    }
+
+    private static void complete(CompletableFuture<Boolean> answer, Boolean heard, @Nullable Throwable failure) {
+        if (failure != null) {
+            answer.completeExceptionally(failure);
+        }
+        else {
+            answer.complete(heard);
+        }
+    }
+
+    /** What Hazelcast's public interfaces do not offer. */
+    private Node here() {
+        return this.hazelcast.getOriginal().node;
+    }
+
+    private @Nullable Member member(String node) {
+        try {
+            return here().getClusterService().getMember(UUID.fromString(node));
+        }
+        catch (IllegalArgumentException ex) {
+            return null;
+        }
+    }
+
+}

@@ -1,0 +1,33 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.protocol.Message;
+import org.jspecify.annotations.Nullable;
+
+/** A message on its way, which becomes bytes once, however many nodes it goes to. */
+final class Parcel {
+
+    private final Message message;
+
+    private byte @Nullable [] bytes;
+
+    Parcel(Message message) {
+        this.message = message;
+    }
+
+    Message message() {
+        return this.message;
+    }
+
+    boolean carries(Message message) {
+        return this.message == message;
+    }
+
+    synchronized byte[] bytes() {
+        if (this.bytes == null) {
+            this.bytes = Wire.bytes(Message.class, this.message);
+        }
+        return this.bytes;
+    }
+
+}

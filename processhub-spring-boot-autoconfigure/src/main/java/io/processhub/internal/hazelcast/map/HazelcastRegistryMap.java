@@ -1,0 +1,104 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import com.hazelcast.map.impl.proxy.MapProxyImpl;
+import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.RegistryMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registry map on a Hazelcast map of {@link RegistryBucket}s. A row that was answered is
+ * on as many members as the map has backups, unless a backup did not confirm in
+ * Hazelcast's backup timeout: 0.1 s in members that the hub starts. A map that refuses
+ * writes because too few members are together is asked again for a while: its judgement
+ * is renewed at each heartbeat only. May be used from any thread; stages are completed on
+ * threads of Hazelcast, so what follows them must be short and must not block.
+ */
+public final class HazelcastRegistryMap implements RegistryMap {
+
+    /** How long an answer is awaited unless said otherwise. */
+    public static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(8);
+
+    private final HazelcastInstance hazelcast;
+
+    private final String name;
+
+    private final Duration timeLimit;
+
+    public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId) {
+        this(hazelcast, hubId, DEFAULT_TIME_LIMIT);
+    }
+
+    public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
+        this.hazelcast = hazelcast;
+        this.name = name(hubId);
+        this.timeLimit = timeLimit;
+    }
+
+    /** Name of the map that holds the registry of a hub. */
+    public static String name(String hubId) {
+        return "processhub." + hubId + ".registry";
+    }
+
+    @Override
+    public CompletionStage<List<@Nullable ChildRecord>> apply(List<RegistryCommand> commands) {
+        Map<Integer, List<Integer>> positions = new TreeMap<>();
+        for (int i = 0; i < commands.size(); i++) {
+            positions.computeIfAbsent(RegistryBucket.of(commands.get(i).key()), (bucket) -> new ArrayList<>()).add(i);
+        }
+        GatheredRows answer = new GatheredRows(commands.stream().map(RegistryCommand::key).toList(), positions.size(),
+                this.timeLimit);
+        try {
+            MapProxyImpl<?, ?> map = (MapProxyImpl<?, ?>) this.hazelcast.getMap(this.name);
+            RefusedWrites refused = RefusedWrites.of(this.hazelcast);
+            positions.forEach((bucket, at) -> refused.tryAgain(answer,
+                    () -> submit(map, bucket, new RegistryEntryProcessor(at.stream().map(commands::get).toList())),
+                    (rows, failure) -> answer.gather(at, rows, failure)));
+        }
+        catch (RuntimeException ex) {
+            answer.completeExceptionally(ex);
+        }
+        return answer;
+    }
+
+    /**
+     * As {@link IMap#submitToKey} does, which on one or two processors starts a platform
+     * thread for each answer: moves of children would take twice as long.
+     */
+    private static CompletionStage<RowList> submit(MapProxyImpl<?, ?> map, int bucket,
+            RegistryEntryProcessor commands) {
+        return map.executeOnKeyInternal(bucket, commands)
+            .thenApplyAsync((rows) -> map.getNodeEngine().<RowList>toObject(rows), Thread::startVirtualThread);
+    }
+
+    @Override
+    public CompletionStage<CoordinatorInput.Scanned> scan(RegistryView view, Instant expiredBefore,
+            Set<String> others) {
+        CompletableFuture<CoordinatorInput.Scanned> answer = new CompletableFuture<>();
+        Thread.ofVirtual().name(this.name + "-scan").start(() -> {
+            try {
+                answer.complete(
+                        new RegistryScan(view, expiredBefore.toEpochMilli()).of(this.hazelcast, this.name, others));
+            }
+            catch (RuntimeException ex) {
+                answer.completeExceptionally(ex);
+            }
+        });
+        return answer;
+    }
+
+}

@@ -1,0 +1,74 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.io.IOException;
+import java.util.Map;
+
+import com.hazelcast.core.ReadOnly;
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import io.processhub.ChildRecord;
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers a bucket of the registry unless its rows are known: null if they have the same
+ * digest, and none of them is a tombstone, which may have served its time.
+ */
+public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket>,
+        ReadOnly, IdentifiedDataSerializable {
+
+    private record Content(long known) {
+    }
+
+    private long known;
+
+    public ReadIfDifferent() {
+        this(0);
+    }
+
+    /**
+     * Compares with rows.
+     * @param known their {@link RegistryView#digest(Iterable) digest}
+     */
+    public ReadIfDifferent(long known) {
+        this.known = known;
+    }
+
+    @Override
+    public @Nullable RegistryBucket process(Map.Entry<Integer, RegistryBucket> entry) {
+        RegistryBucket bucket = (entry.getValue() == null) ? new RegistryBucket() : entry.getValue();
+        boolean same = RegistryView.digest(bucket.rows()) == this.known
+                && bucket.rows().stream().noneMatch(ChildRecord::isRemoved);
+        return same ? null : bucket;
+    }
+
+    @Override
+    public @Nullable EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket> getBackupProcessor() {
+        return null;
+    }
+
+    @Override
+    public int getFactoryId() {
+        return WireType.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return WireType.READ_IF_DIFFERENT.id();
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+        Wire.write(out, new Content(this.known));
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+        this.known = Wire.read(in, Content.class).known();
+    }
+
+}

@@ -1,0 +1,67 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import io.processhub.ChildKey;
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts states in the place of others, or takes them away: what
+ * {@link StateEntryProcessor} decided, as its backups carry it out. Leaves all other
+ * entries alone.
+ */
+public final class StateBackupProcessor
+        implements EntryProcessor<StateKey, StateEntry, Object>, IdentifiedDataSerializable {
+
+    private record Content(Map<ChildKey, @Nullable StoredState> changes) {
+    }
+
+    private final Map<ChildKey, @Nullable StoredState> changes;
+
+    public StateBackupProcessor() {
+        this(new HashMap<>());
+    }
+
+    public StateBackupProcessor(Map<ChildKey, @Nullable StoredState> changes) {
+        this.changes = changes;
+    }
+
+    @Override
+    public @Nullable Object process(Map.Entry<StateKey, StateEntry> entry) {
+        ChildKey child = entry.getKey().child();
+        if (this.changes.containsKey(child)) {
+            entry.setValue(StateEntry.of(this.changes.get(child)));
+        }
+        return null;
+    }
+
+    @Override
+    public int getFactoryId() {
+        return WireType.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return WireType.STORE_STATES.id();
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+        Wire.write(out, new Content(this.changes));
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+        this.changes.putAll(Wire.read(in, Content.class).changes());
+    }
+
+}

@@ -1,0 +1,43 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.util.Set;
+
+import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.map.impl.operation.MultipleEntryOperation;
+import io.processhub.internal.hazelcast.wire.WireType;
+
+/**
+ * Commands to the states of children whose entries are in one partition. Other than
+ * Hazelcast's own operation on many entries, it is answered when the backups have
+ * confirmed it.
+ */
+public final class StateBatch extends MultipleEntryOperation {
+
+    public StateBatch() {
+    }
+
+    public StateBatch(String map, Set<Data> keys, StateEntryProcessor commands) {
+        super(map, keys, commands);
+    }
+
+    @Override
+    public int getSyncBackupCount() {
+        return this.mapContainer.getBackupCount();
+    }
+
+    @Override
+    public int getAsyncBackupCount() {
+        return this.mapContainer.getAsyncBackupCount();
+    }
+
+    @Override
+    public int getFactoryId() {
+        return WireType.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return WireType.STATE_BATCH.id();
+    }
+
+}

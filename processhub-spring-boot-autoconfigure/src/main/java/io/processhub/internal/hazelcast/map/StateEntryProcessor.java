@@ -1,0 +1,86 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import io.processhub.ChildKey;
+import io.processhub.internal.hazelcast.wire.StateCommand;
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies commands to the states of children, at most one to each. Backups get the states
+ * that changed and not the commands, so that they cannot come to another result.
+ */
+public final class StateEntryProcessor
+        implements EntryProcessor<StateKey, StateEntry, StateEntry>, IdentifiedDataSerializable {
+
+    private record Content(List<StateCommand> commands) {
+    }
+
+    private final Map<ChildKey, StateCommand> commands = new HashMap<>();
+
+    private final Map<ChildKey, @Nullable StoredState> changes = new HashMap<>();
+
+    public StateEntryProcessor() {
+        this(List.of());
+    }
+
+    public StateEntryProcessor(Collection<StateCommand> commands) {
+        commands.forEach((command) -> this.commands.put(command.key(), command));
+    }
+
+    /** Null if there is no state any more. */
+    @Override
+    public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
+        ChildKey child = entry.getKey().child();
+        StateCommand command = Objects.requireNonNull(this.commands.get(child));
+        StoredState before = StateEntry.stateOf(entry.getValue());
+        StoredState after = command.apply(before);
+        if (after != before) {
+            this.changes.put(child, after);
+            entry.setValue(StateEntry.of(after));
+        }
+        return (after == null) ? null : new StateEntry(command.answer(after));
+    }
+
+    /** Null if nothing changed: then there is nothing to back up. */
+    @Override
+    @SuppressWarnings({ "unchecked", "rawtypes" })
+    public @Nullable EntryProcessor<StateKey, StateEntry, StateEntry> getBackupProcessor() {
+        return this.changes.isEmpty() ? null : (EntryProcessor) new StateBackupProcessor(this.changes);
+    }
+
+    @Override
+    public int getFactoryId() {
+        return WireType.FACTORY_ID;
+    }
+
+    @Override
+    public int getClassId() {
+        return WireType.APPLY_STATE_COMMANDS.id();
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+        Wire.write(out, new Content(List.copyOf(this.commands.values())));
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+        for (StateCommand command : Wire.read(in, Content.class).commands()) {
+            this.commands.put(command.key(), command);
+        }
+    }
+
+}

@@ -1,0 +1,185 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+
+import com.hazelcast.internal.util.ThreadUtil;
+import com.hazelcast.map.MapStore;
+import io.processhub.ChildKey;
+import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.runtime.DurableStates;
+import io.processhub.runtime.NotStoredException;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What Hazelcast calls to keep states of children in a durable store, mostly a while
+ * after they were answered and many at once. What cannot be written is tried again. A
+ * state is read when its child is first started in the life of a cluster.
+ */
+public final class StateMapStore implements MapStore<StateKey, StateEntry> {
+
+    private static final int MAX_BATCH_SIZE = 200;
+
+    private static final int MAX_BATCH_BYTES = 4 << 20;
+
+    private static final int MAX_ATTEMPTS = 3;
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** Used only by the thread that shuts the member down. */
+    private final Map<ChildKey, StoredState> pending = new LinkedHashMap<>();
+
+    private final DurableStates states;
+
+    private final ShutdownFlush last;
+
+    /**
+     * Those in a store.
+     * @param last hears when the member ends
+     */
+    public StateMapStore(DurableStates states, ShutdownFlush last) {
+        this.states = states;
+        this.last = last;
+    }
+
+    /**
+     * Backups get whole entries and need not read: they would do so on a thread that all
+     * maps share. Owners never ask on such a thread.
+     */
+    @Override
+    public @Nullable StateEntry load(StateKey key) {
+        if (ThreadUtil.isRunningOnPartitionThread()) {
+            return null;
+        }
+        try {
+            StoredState state = this.states.load(key.child());
+            return (state != null) ? new StateEntry(state) : null;
+        }
+        catch (NotStoredException ex) {
+            throw new StoreRefusal(String.valueOf(ex.getMessage()));
+        }
+    }
+
+    @Override
+    public Map<StateKey, StateEntry> loadAll(Collection<StateKey> keys) {
+        Map<StateKey, StateEntry> loaded = new HashMap<>();
+        for (StateKey key : keys) {
+            StateEntry entry = load(key);
+            if (entry != null) {
+                loaded.put(key, entry);
+            }
+        }
+        return loaded;
+    }
+
+    /** None: states come when they are asked for. */
+    @Override
+    public @Nullable Iterable<StateKey> loadAllKeys() {
+        return null;
+    }
+
+    @Override
+    public void store(StateKey key, StateEntry entry) {
+        storeAll(Map.of(key, entry));
+    }
+
+    /** Those that were only opened, and never kept, need not outlive anything. */
+    @Override
+    public void storeAll(Map<StateKey, StateEntry> entries) {
+        Map<ChildKey, StoredState> kept = new HashMap<>();
+        entries.forEach((key, entry) -> {
+            if (entry.state().bytes() != null && !this.last.areLeftToOthers(key)) {
+                kept.put(key.child(), entry.state());
+            }
+        });
+        if (kept.isEmpty()) {
+            return;
+        }
+        if (!this.last.isShuttingDown()) {
+            change(kept.keySet(), () -> this.states.save(kept));
+            return;
+        }
+        // Hazelcast now passes one entry at a time. A transaction for each would make a
+        // member with many children exceed the grace period of its platform.
+        if (this.pending.isEmpty()) {
+            this.last.defer(this::savePending);
+        }
+        this.pending.putAll(kept);
+    }
+
+    private void savePending() {
+        Map<ChildKey, StoredState> batch = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Map.Entry<ChildKey, StoredState> entry : this.pending.entrySet()) {
+            batch.put(entry.getKey(), entry.getValue());
+            bytes += Objects.requireNonNull(entry.getValue().bytes()).length;
+            if (batch.size() == MAX_BATCH_SIZE || bytes >= MAX_BATCH_BYTES) {
+                saveBatch(batch);
+                batch = new LinkedHashMap<>();
+                bytes = 0;
+            }
+        }
+        saveBatch(batch);
+        this.pending.clear();
+    }
+
+    /** Falls back to single writes, in case the database rejects only some states. */
+    private void saveBatch(Map<ChildKey, StoredState> batch) {
+        if (!batch.isEmpty() && !trySave(batch)) {
+            batch.forEach((key, state) -> {
+                for (int attempt = 1; !trySave(Map.of(key, state)) && attempt < MAX_ATTEMPTS; attempt++) {
+                    LockSupport.parkNanos(RETRY_DELAY.toNanos());
+                }
+            });
+        }
+    }
+
+    private boolean trySave(Map<ChildKey, StoredState> batch) {
+        try {
+            change(batch.keySet(), () -> this.states.save(batch));
+            return true;
+        }
+        catch (StoreRefusal ex) {
+            // LastWrites reports the states that remain unwritten.
+            return false;
+        }
+    }
+
+    private void change(Collection<ChildKey> children, Runnable change) {
+        this.last.write(children, () -> {
+            try {
+                change.run();
+            }
+            catch (NotStoredException ex) {
+                throw new StoreRefusal(String.valueOf(ex.getMessage()));
+            }
+        });
+    }
+
+    @Override
+    public void delete(StateKey key) {
+        deleteAll(List.of(key));
+    }
+
+    @Override
+    public void deleteAll(Collection<StateKey> keys) {
+        List<ChildKey> children = keys.stream()
+            .filter((key) -> !this.last.areLeftToOthers(key))
+            .map(StateKey::child)
+            .toList();
+        if (this.last.isShuttingDown()) {
+            children.forEach(this.pending::remove);
+        }
+        if (!children.isEmpty()) {
+            change(children, () -> this.states.forget(children));
+        }
+    }
+
+}

@@ -1,0 +1,54 @@
+package io.processhub.internal.hazelcast.wire;
+
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Instances read before, for values that stand in many rows: a cluster has few members
+ * and few types of children. One place for each hash; a race only costs a second
+ * instance.
+ */
+final class SharedValues {
+
+    /** Longer text is arguments and replies. */
+    private static final int LONGEST = 64;
+
+    private static final int TEXT_BITS = 10;
+
+    private static final int MEMBER_BITS = 8;
+
+    private static final @Nullable String[] TEXTS = new String[1 << TEXT_BITS];
+
+    private static final @Nullable MemberId[] MEMBERS = new MemberId[1 << MEMBER_BITS];
+
+    private SharedValues() {
+    }
+
+    static String text(String text) {
+        if (text.length() > LONGEST) {
+            return text;
+        }
+        int place = place(text, TEXT_BITS);
+        String shared = TEXTS[place];
+        if (shared == null || !shared.equals(text)) {
+            TEXTS[place] = text;
+            return text;
+        }
+        return shared;
+    }
+
+    static MemberId memberId(String value) {
+        int place = place(value, MEMBER_BITS);
+        MemberId shared = MEMBERS[place];
+        if (shared == null || !shared.value().equals(value)) {
+            shared = new MemberId(value);
+            MEMBERS[place] = shared;
+        }
+        return shared;
+    }
+
+    private static int place(String text, int bits) {
+        return (text.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - bits);
+    }
+
+}

@@ -1,0 +1,117 @@
+package io.processhub.internal.hazelcast.wire;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+import com.hazelcast.nio.serialization.HazelcastSerializationException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads what {@link WireOutput} wrote. Believes no size that is greater than what is
+ * there.
+ */
+final class WireInput {
+
+    private final byte[] bytes;
+
+    private final int end;
+
+    private int position;
+
+    WireInput(byte[] bytes) {
+        this(bytes, 0, bytes.length);
+    }
+
+    private WireInput(byte[] bytes, int start, int end) {
+        this.bytes = bytes;
+        this.position = start;
+        this.end = end;
+    }
+
+    boolean isAtEnd() {
+        return this.position == this.end;
+    }
+
+    int octet() {
+        if (isAtEnd()) {
+            throw new HazelcastSerializationException("ProcessHub: bytes end too early, after " + this.end);
+        }
+        return this.bytes[this.position++] & 0xFF;
+    }
+
+    long count() {
+        long value = 0;
+        for (int shift = 0; shift < 56; shift += 7) {
+            int octet = octet();
+            value |= (octet & 0x7FL) << shift;
+            if ((octet & 0x80) == 0) {
+                return value;
+            }
+        }
+        return value | (long) octet() << 56;
+    }
+
+    long number() {
+        long value = count();
+        return (value >>> 1) ^ -(value & 1);
+    }
+
+    double real() {
+        long bits = 0;
+        for (int i = 0; i < Double.BYTES; i++) {
+            bits = bits << 8 | octet();
+        }
+        return Double.longBitsToDouble(bits);
+    }
+
+    /**
+     * Size of what follows, in bytes or in elements of at least one byte; -1 if it is
+     * null.
+     */
+    int size() {
+        long size = count() - 1;
+        if (size < -1 || size > this.end - this.position) {
+            throw new HazelcastSerializationException(
+                    "ProcessHub: size " + size + " (expected: at most " + (this.end - this.position) + ")");
+        }
+        return (int) size;
+    }
+
+    /** Goes on after these bytes if they follow; answers whether they do. */
+    boolean skips(byte[] known) {
+        int after = this.position + known.length;
+        boolean follow = after <= this.end && Arrays.equals(this.bytes, this.position, after, known, 0, known.length);
+        if (follow) {
+            this.position = after;
+        }
+        return follow;
+    }
+
+    /** What follows, and nothing after it. */
+    WireInput next(int size) {
+        int start = this.position;
+        this.position += size;
+        return new WireInput(this.bytes, start, this.position);
+    }
+
+    @Nullable String text() {
+        int size = size();
+        if (size < 0) {
+            return null;
+        }
+        int start = this.position;
+        this.position += size;
+        return new String(this.bytes, start, size, StandardCharsets.UTF_8);
+    }
+
+    byte @Nullable [] bytes() {
+        int size = size();
+        if (size < 0) {
+            return null;
+        }
+        int start = this.position;
+        this.position += size;
+        return Arrays.copyOfRange(this.bytes, start, this.position);
+    }
+
+}

@@ -1,0 +1,101 @@
+package io.processhub.internal.hazelcast.wire;
+
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Bytes that are written. Small numbers take one; what has a size begins with it, plus
+ * one, since 0 stands for null.
+ */
+final class WireOutput {
+
+    private static final int LONGEST_COUNT = 9;
+
+    private byte[] bytes = new byte[256];
+
+    private int size;
+
+    void octet(int value) {
+        makeRoom(1);
+        this.bytes[this.size++] = (byte) value;
+    }
+
+    /** Seven bits in each byte, the lowest first; all eight in the ninth. */
+    void count(long value) {
+        makeRoom(LONGEST_COUNT);
+        long rest = value;
+        for (int left = LONGEST_COUNT - 1; left > 0 && (rest & ~0x7FL) != 0; left--) {
+            this.bytes[this.size++] = (byte) (rest | 0x80);
+            rest >>>= 7;
+        }
+        this.bytes[this.size++] = (byte) rest;
+    }
+
+    /** A number that may be negative: the sign stands in the lowest bit. */
+    void number(long value) {
+        count((value << 1) ^ (value >> 63));
+    }
+
+    void real(double value) {
+        long bits = Double.doubleToRawLongBits(value);
+        for (int shift = 56; shift >= 0; shift -= 8) {
+            octet((int) (bits >>> shift));
+        }
+    }
+
+    void text(String value) {
+        bytes(value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    void bytes(byte[] value) {
+        count(value.length + 1L);
+        raw(value);
+    }
+
+    /** Without their size. */
+    void raw(byte[] value) {
+        makeRoom(value.length);
+        System.arraycopy(value, 0, this.bytes, this.size, value.length);
+        this.size += value.length;
+    }
+
+    /**
+     * Begins something whose size is not known yet.
+     * @return to be given to {@link #end}
+     */
+    int begin() {
+        octet(0);
+        return this.size;
+    }
+
+    /** Puts the size before what was written since its begin: mostly one byte. */
+    void end(int start) {
+        int length = this.size - start;
+        if (length < 0x7F) {
+            this.bytes[start - 1] = (byte) (length + 1);
+        }
+        else {
+            byte[] content = Arrays.copyOfRange(this.bytes, start, this.size);
+            this.size = start - 1;
+            bytes(content);
+        }
+    }
+
+    private void makeRoom(int more) {
+        if (this.bytes.length - this.size < more) {
+            this.bytes = Arrays.copyOf(this.bytes, Math.max(2 * this.bytes.length, Math.addExact(this.size, more)));
+        }
+    }
+
+    byte[] toBytes() {
+        return Arrays.copyOf(this.bytes, this.size);
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+        out.writeInt(this.size);
+        out.write(this.bytes, 0, this.size);
+    }
+
+}

@@ -1,0 +1,259 @@
+package io.processhub.internal.hub;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ProcessHubEvent;
+import io.processhub.Quorum;
+import io.processhub.StartResult;
+import io.processhub.StopResult;
+import io.processhub.UpdateResult;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.RefusedRowsException;
+import io.processhub.internal.runtime.RegistryMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Carries out the effects of a coordinator, on the hub's loop, without blocking it. */
+final class EffectExecutor {
+
+    private static final Logger log = EscapingLogger.of(EffectExecutor.class);
+
+    /** Of many children, in a line of the log. */
+    private static final int MOST_NAMED = 20;
+
+    private final String hubId;
+
+    private final Cluster cluster;
+
+    private final RegistryMap map;
+
+    private final ArbiterCalls arbiter;
+
+    private final RegistryView view;
+
+    private final PendingRequests pending;
+
+    private final ChildThreads threads;
+
+    private final CheckpointCleaner forgotten;
+
+    private final Consumer<CoordinatorInput> signals;
+
+    private final FailureLog failures;
+
+    /** Messages that follow each other, by node. */
+    private final Map<String, List<Message>> mail = new LinkedHashMap<>();
+
+    EffectExecutor(String hubId, Cluster cluster, RegistryMap map, ArbiterCalls arbiter, RegistryView view,
+            PendingRequests pending, ChildThreads threads, CheckpointCleaner forgotten,
+            Consumer<CoordinatorInput> signals) {
+        this.hubId = hubId;
+        this.failures = new FailureLog(hubId, System::nanoTime);
+        this.cluster = cluster;
+        this.map = map;
+        this.arbiter = arbiter;
+        this.view = view;
+        this.pending = pending;
+        this.threads = threads;
+        this.forgotten = forgotten;
+        this.signals = signals;
+    }
+
+    /** Carries out effects in their order, and says in one line what would be many. */
+    void performAll(List<Effect> effects) {
+        tellStarts(effects);
+        for (Effect effect : effects) {
+            if (!(effect instanceof Effect.Send)) {
+                post();
+            }
+            try {
+                perform(effect);
+            }
+            catch (RuntimeException | Error ex) {
+                failed(effect, ex);
+            }
+        }
+        post();
+    }
+
+    /**
+     * The coordinator waits for the outcome of some effects without a timeout, and the
+     * other effects of the round must still be executed.
+     */
+    private void failed(Effect effect, Throwable failure) {
+        this.failures.add(new Effect.Report("Failed to execute " + effect.getClass().getSimpleName(), failure));
+        if (effect instanceof Effect.CallMap call) {
+            this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
+        }
+    }
+
+    /**
+     * What follows each other goes together: a message more costs less than a delivery.
+     */
+    private void post() {
+        if (!this.mail.isEmpty()) {
+            try {
+                this.cluster.send(this.mail);
+            }
+            catch (RuntimeException | Error ex) {
+                this.failures.add(new Effect.Report("Failed to send messages", ex));
+            }
+            this.mail.clear();
+        }
+    }
+
+    private void tellStarts(List<Effect> effects) {
+        List<ChildKey> starting = effects.stream()
+            .filter(Effect.StartChild.class::isInstance)
+            .map((effect) -> ((Effect.StartChild) effect).spec().key())
+            .toList();
+        if (!starting.isEmpty()) {
+            tell(new ProcessHubEvent.ChildrenStarting(starting));
+        }
+    }
+
+    private void tell(ProcessHubEvent event) {
+        switch (event) {
+            case ProcessHubEvent.MemberJoined joined ->
+                log.info("hub {}: member {} joined", this.hubId, joined.member().id());
+            case ProcessHubEvent.MemberLeft left when left.member().isLeaving() ->
+                log.info("hub {}: member {} left", this.hubId, left.member().id());
+            case ProcessHubEvent.MemberLeft left ->
+                log.warn("hub {}: member {} is gone: it crashed, was paused, or cannot be reached", this.hubId,
+                        left.member().id());
+            case ProcessHubEvent.ChildParked parked ->
+                log.warn("hub {}: child {} stays down, {}", this.hubId, parked.key(), parked.error());
+            case ProcessHubEvent.QuorumLost _ when this.threads.isDrained() ->
+                log.debug("hub {}: The drained member no longer has a quorum.", this.hubId);
+            case ProcessHubEvent.QuorumLost lost -> log.warn(
+                    "hub {}: no quorum, {}; children stop here until enough of those that vote are back, or are known to be gone for good: {}",
+                    this.hubId, new Quorum(false, lost.visible(), lost.required()).lack(), childrenHere());
+            case ProcessHubEvent.QuorumRegained regained ->
+                log.info("hub {}: quorum, {} voting members are visible, {} are required", this.hubId,
+                        regained.visible(), regained.required());
+            case ProcessHubEvent.RedistributionEnded ended -> tell(ended);
+            case ProcessHubEvent.RedistributionStarted _, ProcessHubEvent.ChildRestarted _,
+                    ProcessHubEvent.ChildStuck _, ProcessHubEvent.DuplicateResolved _, ProcessHubEvent.ChildTakenOver _,
+                    ProcessHubEvent.ScoreboardUpdated _, ProcessHubEvent.RegistryInserted _,
+                    ProcessHubEvent.RegistryRemoved _, ProcessHubEvent.ChildrenStarting _,
+                    ProcessHubEvent.ChildStarted _, ProcessHubEvent.StartsForwarded _,
+                    ProcessHubEvent.ChildrenMigrated _, ProcessHubEvent.MigrationDeferred _,
+                    ProcessHubEvent.HandoverDelivered _, ProcessHubEvent.DrainCompleted _,
+                    ProcessHubEvent.HubStopping _, ProcessHubEvent.ChildMoved _, ProcessHubEvent.ClaimsChanging _,
+                    ProcessHubEvent.RefreshWanted _, ProcessHubEvent.SourceDoubted _ ->
+                {
+                }
+        }
+        this.pending.events().accept(event);
+    }
+
+    private String childrenHere() {
+        Set<ChildKey> here = this.threads.alive();
+        return here.size() + " " + here.stream().limit(MOST_NAMED).toList()
+                + ((here.size() > MOST_NAMED) ? " and more" : "");
+    }
+
+    private void tell(ProcessHubEvent.RedistributionEnded ended) {
+        if (!ended.complete()) {
+            log.warn(
+                    "hub {}: {} s after members have come or gone some children are still not where they belong; health and the endpoint say which, and why",
+                    this.hubId, ended.duration().toSeconds());
+        }
+    }
+
+    private void perform(Effect effect) {
+        switch (effect) {
+            case Effect.CallMap call -> call(call);
+            case Effect.ScanMap scan -> scan(scan);
+            case Effect.AskArbiter question -> this.arbiter.ask(question);
+            case Effect.Send send ->
+                this.mail.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
+            case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
+            case Effect.DiscardPrepared discard -> this.threads.discard(discard.key());
+            case Effect.StartChild start -> this.threads.start(start);
+            case Effect.FreezeChild freeze -> this.threads.freeze(freeze);
+            case Effect.OfferState offer -> this.threads.offerState(offer);
+            case Effect.StopChild stop -> this.threads.stop(stop);
+            case Effect.ChangeClaim change -> this.threads.follow(change);
+            case Effect.Renewed renewed -> this.threads.renewed(renewed.until());
+            case Effect.Limit limit -> this.threads.limit(limit);
+            case Effect.CompleteStart start -> this.pending.starts().complete(start.request(), start.result());
+            case Effect.CompleteStop stop -> this.pending.stops().complete(stop.request(), stop.result());
+            case Effect.CompleteUpdate update -> this.pending.updates().complete(update.request(), update.result());
+            case Effect.CompleteMove move ->
+                this.pending.moves().complete(move.request(), Optional.ofNullable(move.failure()));
+            case Effect.Note note -> log.info("hub {}: {}", this.hubId, note.what());
+            case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
+            case Effect.Warning warning -> log.warn("hub {}: {}", this.hubId, warning.what());
+            case Effect.Report report -> this.failures.add(report);
+            case Effect.Tell tell -> tell(tell.event());
+            case Effect.GoOn _ -> this.signals.accept(new CoordinatorInput.Tick());
+            case Effect.Drained _ -> {
+                tell(new ProcessHubEvent.DrainCompleted());
+                this.pending.drained().run();
+            }
+        }
+    }
+
+    private void call(Effect.CallMap call) {
+        this.map.apply(call.commands())
+            .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
+                if (failure instanceof RefusedRowsException refused) {
+                    log.warn("registry map: {} of {} commands not carried out: {}", refused.reasons().size(),
+                            call.commands().size(), refused.getMessage());
+                    this.signals
+                        .accept(new CoordinatorInput.MapRefused(call.call(), refused.rows(), refused.reasons()));
+                }
+                else if (rows == null) {
+                    log.warn("registry map: {} commands without an answer; they are tried again: {}",
+                            call.commands().size(), String.valueOf(failure));
+                    this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
+                }
+                else {
+                    this.forgotten.look(call.commands(), rows);
+                    this.signals.accept(new CoordinatorInput.MapAnswered(call.call(), rows));
+                }
+            });
+    }
+
+    private void scan(Effect.ScanMap scan) {
+        this.map.scan(this.view, scan.expiredBefore(), scan.others()).whenComplete((scanned, failure) -> {
+            if (scanned != null) {
+                this.signals.accept(scanned);
+            }
+            else {
+                log.debug("registry map: could not be compared; done again later: {}", String.valueOf(failure));
+            }
+        });
+    }
+
+    /**
+     * Where results and news go.
+     *
+     * @param starts callers that wait for a start
+     * @param stops callers that wait for a stop
+     * @param updates callers that wait for changes of specs
+     * @param moves callers that wait for a move, and hear why there was none
+     * @param drained called when nothing is left on this member
+     * @param events hears what happens
+     */
+    record PendingRequests(PendingFutures<StartResult> starts, PendingFutures<StopResult> stops,
+            PendingFutures<UpdateResult> updates, PendingFutures<Optional<String>> moves, Runnable drained,
+            Consumer<ProcessHubEvent> events) {
+    }
+
+}

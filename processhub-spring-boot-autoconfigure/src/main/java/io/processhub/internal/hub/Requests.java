@@ -1,0 +1,282 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildMoveException;
+import io.processhub.ChildSpec;
+import io.processhub.ChildStartException;
+import io.processhub.Claim;
+import io.processhub.HubNotRunningException;
+import io.processhub.MemberId;
+import io.processhub.NoQuorumException;
+import io.processhub.ProcessHubException;
+import io.processhub.StartOptions;
+import io.processhub.StartResult;
+import io.processhub.StopResult;
+import io.processhub.UpdateResult;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.type.ChildTypes;
+import org.slf4j.Logger;
+
+/**
+ * What applications ask of a hub: looked at here, decided by its loop. May be used from
+ * any thread.
+ */
+final class Requests {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Logger log = EscapingLogger.of(Requests.class);
+
+    private final String hubId;
+
+    private final Gate gate;
+
+    private final ChildTypes types;
+
+    private final RegistryView view;
+
+    private final Consumer<CoordinatorInput> loop;
+
+    private final PendingFutures<StartResult> starts;
+
+    private final PendingFutures<StopResult> stops;
+
+    private final PendingFutures<UpdateResult> updates;
+
+    private final PendingFutures<Optional<String>> moves;
+
+    /**
+     * Nothing is asked yet.
+     * @param executor runs what callers do with their results
+     */
+    Requests(String hubId, Gate gate, ChildTypes types, RegistryView view, Executor executor,
+            Consumer<CoordinatorInput> loop) {
+        this.hubId = hubId;
+        this.gate = gate;
+        this.types = types;
+        this.view = view;
+        this.loop = loop;
+        this.starts = new PendingFutures<>(executor);
+        this.stops = new PendingFutures<>(executor);
+        this.updates = new PendingFutures<>(executor);
+        this.moves = new PendingFutures<>(executor);
+    }
+
+    /** Callers that wait for a start. */
+    PendingFutures<StartResult> starts() {
+        return this.starts;
+    }
+
+    /** Callers that wait for a stop. */
+    PendingFutures<StopResult> stops() {
+        return this.stops;
+    }
+
+    /** Callers that wait for changes of specs. */
+    PendingFutures<UpdateResult> updates() {
+        return this.updates;
+    }
+
+    /** Callers that wait for a move. */
+    PendingFutures<Optional<String>> moves() {
+        return this.moves;
+    }
+
+    void failAll(RuntimeException reason) {
+        this.starts.failAll(reason);
+        this.stops.failAll(reason);
+        this.updates.failAll(reason);
+        this.moves.failAll(reason);
+    }
+
+    CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
+        this.gate.requireChanges();
+        OperatorCommandRouter.noteIfOperator(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
+        List<ChildError> found = new ArrayList<>(errors);
+        List<ChildSpec> encoded = encode(specs, found);
+        return options.afterCommit() ? AfterCommit.answer(() -> startLater(encoded, found, options))
+                : startNow(encoded, found, options);
+    }
+
+    /** Perhaps nobody looks at the answer any more. */
+    private CompletableFuture<StartResult> startLater(List<ChildSpec> specs, List<ChildError> errors,
+            StartOptions options) {
+        try {
+            this.gate.requireChanges();
+            return startNow(specs, errors, options);
+        }
+        catch (HubNotRunningException | NoQuorumException ex) {
+            if (options.logFailures()) {
+                log.warn("hub {}: not started after the commit: {}: {}", this.hubId,
+                        specs.stream().map(ChildSpec::key).toList(), ex.getMessage());
+            }
+            throw ex;
+        }
+    }
+
+    private CompletableFuture<StartResult> startNow(List<ChildSpec> encoded, List<ChildError> found,
+            StartOptions options) {
+        var call = this.starts.begin();
+        this.loop.accept(new CoordinatorInput.Start(call.number(), encoded, found, options.checkExisting(),
+                options.timeout(), options.awaitBuilt(), false));
+        CompletableFuture<StartResult> answer = options.logFailures() ? call.future().thenApply(this::logged)
+                : call.future();
+        return (options.onFailure() == StartOptions.OnFailure.ROLLBACK)
+                ? answer.thenCompose((result) -> rollBack(call.number(), result)) : answer;
+    }
+
+    /** Starts children of the configuration, each whatever becomes of the others. */
+    CompletableFuture<StartResult> startListed(List<ChildSpec> specs, boolean unlessStopped) {
+        this.gate.requireRequests();
+        List<ChildError> found = new ArrayList<>();
+        List<ChildSpec> encoded = encode(specs, found);
+        var call = this.starts.begin();
+        this.loop
+            .accept(new CoordinatorInput.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped));
+        return call.future();
+    }
+
+    private StartResult logged(StartResult result) {
+        if (!result.errors().stream().allMatch(ChildError.AlreadyExists.class::isInstance)) {
+            log.warn("hub {}: {}", this.hubId, new ChildStartException(result).getMessage());
+        }
+        return result;
+    }
+
+    private List<ChildSpec> encode(List<ChildSpec> specs, List<ChildError> errors) {
+        List<ChildSpec> encoded = new ArrayList<>(specs.size());
+        specs.forEach((spec) -> encode(spec, encoded, errors));
+        return encoded;
+    }
+
+    private void encode(ChildSpec spec, List<ChildSpec> encoded, List<ChildError> errors) {
+        try {
+            encoded.add(spec.args(this.types.encode(spec)));
+        }
+        catch (ChildTypes.UnknownTypeException ex) {
+            errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));
+        }
+        catch (ChildTypes.InvalidArgsException ex) {
+            errors.add(new ChildError.InvalidArgs(spec.key(), String.valueOf(ex.getMessage())));
+        }
+    }
+
+    /**
+     * Stops what was started, and sees to it that nothing comes later of what nobody has
+     * answered.
+     */
+    private CompletableFuture<StartResult> rollBack(long call, StartResult result) {
+        boolean doubtful = result.errors()
+            .stream()
+            .anyMatch((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum);
+        if (doubtful) {
+            this.loop.accept(new CoordinatorInput.GiveUp(call));
+        }
+        Set<ChildKey> keys = new LinkedHashSet<>(result.started().keySet());
+        result.errors().stream().map(ChildError::key).filter((key) -> isOf(key, call)).forEach(keys::add);
+        if (result.isOk() || keys.isEmpty()) {
+            return CompletableFuture.completedFuture(doubtful ? rolledBack(result, List.of()) : result);
+        }
+        try {
+            return stop(List.copyOf(keys)).thenApply((stopped) -> rolledBack(result, stopped.errors()));
+        }
+        catch (ProcessHubException ex) {
+            return CompletableFuture.completedFuture(rolledBack(result,
+                    keys.stream()
+                        .<ChildError>map((key) -> new ChildError.Refused(key,
+                                "it was started and could not be stopped again: " + ex.getMessage()))
+                        .toList()));
+        }
+    }
+
+    /** Whether a child is there that was started by this call. */
+    private boolean isOf(ChildKey key, long call) {
+        return this.view.find(key).filter((row) -> row.startId() == call).isPresent();
+    }
+
+    /** A child that has ended by itself need not be stopped. */
+    private static StartResult rolledBack(StartResult result, List<ChildError> failures) {
+        List<ChildError> errors = new ArrayList<>(result.errors());
+        failures.stream().filter((error) -> !(error instanceof ChildError.NotFound)).forEach(errors::add);
+        return new StartResult(result.started(), errors, errors.size() == result.errors().size());
+    }
+
+    CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors) {
+        this.gate.requireChanges();
+        List<ChildError> found = new ArrayList<>(errors);
+        List<ChildSpec> encoded = encode(specs, found);
+        var call = this.updates.begin();
+        this.loop.accept(new CoordinatorInput.Update(call.number(), encoded, found, TIMEOUT));
+        return call.future();
+    }
+
+    CompletableFuture<StopResult> stop(List<ChildKey> keys) {
+        this.gate.requireChanges();
+        OperatorCommandRouter.noteIfOperator(this.hubId, "stop " + keys);
+        var call = this.stops.begin();
+        this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT));
+        return call.future();
+    }
+
+    CompletableFuture<Void> move(ChildKey key, MemberId target) {
+        this.gate.requireRequests();
+        OperatorCommandRouter.note(this.hubId, "move child " + key + " to " + target);
+        var call = this.moves.begin();
+        this.loop.accept(new CoordinatorInput.Move(call.number(), key, target));
+        return call.future().thenAccept((failure) -> failure.ifPresent((reason) -> {
+            throw new ChildMoveException(key, reason);
+        }));
+    }
+
+    /** Of several holders, one where the child is parked. */
+    void restart(ChildKey key) {
+        this.gate.requireChanges();
+        Claim claim = this.view.find(key)
+            .flatMap((row) -> row.claims()
+                .stream()
+                .min(Comparator.comparing((Claim held) -> held.state() != Claim.State.FAILED)
+                    .thenComparing(Claim::role)))
+            .orElseThrow(() -> new IllegalArgumentException(
+                    "id: " + key + " (expected: the name of a child that a member holds)"));
+        OperatorCommandRouter.note(this.hubId, "restart child " + key + " on " + claim.member());
+        this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
+    }
+
+    void pauseMoves(boolean on) {
+        this.gate.requireRequests();
+        OperatorCommandRouter.note(this.hubId, on ? "pause moves" : "resume moves");
+        this.loop.accept(new CoordinatorInput.PauseMoves(on));
+    }
+
+    void rebalance() {
+        this.gate.requireRequests();
+        OperatorCommandRouter.note(this.hubId, "rebalance");
+        this.loop.accept(new CoordinatorInput.Rebalance());
+    }
+
+    void refresh() {
+        this.gate.requireChanges();
+        this.loop.accept(new CoordinatorInput.Refresh());
+    }
+
+    void resetClusterSize(int members) {
+        this.gate.requireOpen();
+        OperatorCommandRouter.note(this.hubId, "the cluster has " + members + " members from now on");
+        this.loop.accept(new CoordinatorInput.ResetClusterSize(members));
+    }
+
+}

@@ -1,0 +1,104 @@
+package io.processhub.internal.hub;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Hub;
+import io.processhub.MemberId;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry as applications and operators see it. Without a quorum, and when the hub
+ * has ended, nobody writes down what becomes of the children of this member: then their
+ * threads tell it. May be used from any thread.
+ */
+public final class StatusOverlayRegistry implements Hub.Registry {
+
+    private final MemberId self;
+
+    private final RegistryView view;
+
+    private final ChildThreads threads;
+
+    private final BooleanSupplier kept;
+
+    /**
+     * Registry of one member.
+     * @param kept whether the registry is told what becomes of the children here
+     */
+    StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, BooleanSupplier kept) {
+        this.self = self;
+        this.view = view;
+        this.threads = threads;
+        this.kept = kept;
+    }
+
+    /** The row of a child, of a stopped one too; null if there is none. */
+    public @Nullable ChildRecord row(ChildKey key) {
+        ChildRecord row = this.view.row(key);
+        return (row == null || this.kept.getAsBoolean()) ? row : seen(row);
+    }
+
+    @Override
+    public Optional<ChildRecord> find(ChildKey key) {
+        return this.kept.getAsBoolean() ? this.view.find(key) : this.view.find(key).map(this::seen);
+    }
+
+    @Override
+    public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
+        return seen(this.view.list(member, after, limit));
+    }
+
+    @Override
+    public List<ChildRecord> withTag(String tag) {
+        return seen(this.view.withTag(tag));
+    }
+
+    @Override
+    public List<ChildRecord> withMetadata(String name, String value) {
+        return seen(this.view.withMetadata(name, value));
+    }
+
+    @Override
+    public void forEach(Consumer<ChildRecord> consumer) {
+        this.view.forEach(this.kept.getAsBoolean() ? consumer : (row) -> consumer.accept(seen(row)));
+    }
+
+    @Override
+    public int size() {
+        return this.view.size();
+    }
+
+    private List<ChildRecord> seen(List<ChildRecord> rows) {
+        return this.kept.getAsBoolean() ? rows : rows.stream().map(this::seen).toList();
+    }
+
+    private ChildRecord seen(ChildRecord row) {
+        Claim own = row.claimOf(this.self);
+        Claim.State state = (own == null) ? null : seen(row.key(), own.state());
+        if (own == null || state == null || state == own.state()) {
+            return row;
+        }
+        List<Claim> claims = row.claims()
+            .stream()
+            .map((claim) -> (claim == own) ? own.with(state, own.incarnation(), own.error()) : claim)
+            .toList();
+        return new ChildRecord(row.spec(), row.epoch(), row.version(), claims, row.startId(), row.removedAt(),
+                row.revision());
+    }
+
+    private Claim.State seen(ChildKey key, Claim.State known) {
+        if (this.threads.isStuck(key)) {
+            return Claim.State.STUCK;
+        }
+        return (known == Claim.State.FAILED || this.threads.isAlive(key)) ? known : Claim.State.RESTARTING;
+    }
+
+}

@@ -1,0 +1,35 @@
+package io.processhub.internal.json;
+
+import java.util.Arrays;
+
+import tools.jackson.core.Version;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+
+/**
+ * Gives constants of an enum the names that they have in the code if several of them look
+ * the same as text, which is what they are written as otherwise.
+ */
+final class AmbiguousConstants extends NopAnnotationIntrospector {
+
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public String[] findEnumValues(MapperConfig<?> config, AnnotatedClass type, Enum<?>[] constants, String[] names) {
+        if (Arrays.stream(constants).map(String::valueOf).distinct().count() < constants.length) {
+            for (int i = 0; i < constants.length; i++) {
+                if (names[i] == null) {
+                    names[i] = constants[i].name();
+                }
+            }
+        }
+        return names;
+    }
+
+    @Override
+    public Version version() {
+        return Version.unknownVersion();
+    }
+
+}

@@ -1,0 +1,263 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.SetterlessProperty;
+import tools.jackson.databind.jsontype.TypeDeserializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.std.StdSerializer;
+
+/**
+ * Refuses objects that have something in them of which nothing would arrive. Jackson
+ * writes and reads them as empty ones.
+ */
+final class LossySerializationGuard {
+
+    private LossySerializationGuard() {
+    }
+
+    /**
+     * What would be lost; empty if a class has nothing of its own, or wants to lose it.
+     */
+    private static List<Field> of(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> part = type; part != null; part = part.getSuperclass()) {
+            Arrays.stream(part.getDeclaredFields())
+                .filter((field) -> !Modifier.isStatic(field.getModifiers())
+                        && !Modifier.isTransient(field.getModifiers()) && !field.isAnnotationPresent(JsonIgnore.class))
+                .forEach(fields::add);
+        }
+        return fields;
+    }
+
+    private static List<String> names(Class<?> type) {
+        return of(type).stream().map(Field::getName).toList();
+    }
+
+    /** Whether an object is as a new one, which is what would arrive. */
+    private static boolean isAsNew(Object value) {
+        try {
+            Constructor<?> constructor = value.getClass().getDeclaredConstructor();
+            constructor.setAccessible(true);
+            Object fresh = constructor.newInstance();
+            for (Field field : of(value.getClass())) {
+                field.setAccessible(true);
+                if (!Objects.deepEquals(field.get(value), field.get(fresh))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        catch (ReflectiveOperationException | InaccessibleObjectException ex) {
+            return false;
+        }
+    }
+
+    /** Objects without getters. */
+    static final class Writing extends ValueSerializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
+                ValueSerializer<?> serializer) {
+            return (serializer instanceof UnknownSerializer && !of(description.getBeanClass()).isEmpty())
+                    ? new Refusal(description.getBeanClass()) : serializer;
+        }
+
+    }
+
+    /** Objects that can be made, and not given anything. */
+    static final class Reading extends ValueDeserializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        /**
+         * What a class shows of a final collection of its own is put into that. Others
+         * are computed, and need nothing.
+         */
+        @Override
+        public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier description,
+                BeanDeserializerBuilder builder) {
+            Class<?> type = description.getBeanClass();
+            List<SettableBeanProperty> all = new ArrayList<>();
+            builder.getProperties().forEachRemaining(all::add);
+            boolean alone = all.stream().allMatch(SetterlessProperty.class::isInstance);
+            for (SettableBeanProperty property : all) {
+                if (property instanceof SetterlessProperty) {
+                    builder.removeProperty(property.getFullName());
+                    if (!type.isRecord() && names(type).contains(property.getName())) {
+                        builder.addOrReplaceProperty(new Content(property, alone), true);
+                    }
+                    else {
+                        builder.addIgnorable(property.getName());
+                    }
+                }
+            }
+            return builder;
+        }
+
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+                BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+            Class<?> type = description.getBeanClass();
+            return (deserializer instanceof BeanDeserializerBase bean && bean.getPropertyCount() == 0
+                    && bean.getValueInstantiator().canCreateUsingDefault()
+                    && description.get().findAnySetterAccessor() == null && !of(type).isEmpty())
+                            ? new EmptyOnly(type, bean) : deserializer;
+        }
+
+    }
+
+    private static final class Refusal extends StdSerializer<Object> {
+
+        private final Class<?> type;
+
+        Refusal(Class<?> type) {
+            super(Object.class);
+            this.type = type;
+        }
+
+        @Override
+        public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+            if (isAsNew(value)) {
+                generator.writeStartObject(value);
+                generator.writeEndObject();
+                return;
+            }
+            context.reportBadDefinition(this.type,
+                    this.type.getName() + " would arrive empty: nothing shows its fields " + names(this.type)
+                            + " (expected: a record, or a class with getters)");
+        }
+
+        @Override
+        public void serializeWithType(Object value, JsonGenerator generator, SerializationContext context,
+                TypeSerializer types) {
+            serialize(value, generator, context);
+        }
+
+    }
+
+    /**
+     * A collection that an object has from the beginning, perhaps with something in it.
+     */
+    private static final class Content extends SettableBeanProperty.Delegating {
+
+        private static final long serialVersionUID = 1L;
+
+        /** Whether nothing else of the object would arrive. */
+        private final boolean alone;
+
+        Content(SettableBeanProperty property, boolean alone) {
+            super(property);
+            this.alone = alone;
+        }
+
+        @Override
+        protected SettableBeanProperty withDelegate(SettableBeanProperty property) {
+            return new Content(property, this.alone);
+        }
+
+        @Override
+        public void deserializeAndSet(JsonParser parser, DeserializationContext context, Object owner) {
+            Object content = deserialize(parser, context);
+            Object there = getMember().getValue(owner);
+            boolean isCopy = there != getMember().getValue(owner);
+            if (content != null && (isCopy || !isFilled(there, content)) && this.alone) {
+                context.reportBadDefinition(getType(),
+                        owner.getClass().getName() + " would arrive empty: nothing sets its fields "
+                                + names(owner.getClass()) + " (expected: a record, or a class with setters"
+                                + " or a constructor that Jackson knows how to call)");
+            }
+        }
+
+        @Override
+        public Object deserializeSetAndReturn(JsonParser parser, DeserializationContext context, Object owner) {
+            deserializeAndSet(parser, context, owner);
+            return owner;
+        }
+
+        @SuppressWarnings("unchecked")
+        private static boolean isFilled(@Nullable Object there, Object content) {
+            try {
+                if (there instanceof Map<?, ?> map) {
+                    map.clear();
+                    ((Map<Object, Object>) map).putAll((Map<Object, Object>) content);
+                }
+                else if (there instanceof Collection<?> all) {
+                    all.clear();
+                    ((Collection<Object>) all).addAll((Collection<Object>) content);
+                }
+                return there != null;
+            }
+            catch (UnsupportedOperationException ex) {
+                return false;
+            }
+        }
+
+    }
+
+    /** Text and such may be all that a class needs. */
+    private static final class EmptyOnly extends ValueDeserializer<Object> {
+
+        private final Class<?> type;
+
+        private final BeanDeserializerBase bean;
+
+        EmptyOnly(Class<?> type, BeanDeserializerBase bean) {
+            this.type = type;
+            this.bean = bean;
+        }
+
+        @Override
+        public void resolve(DeserializationContext context) {
+            this.bean.resolve(context);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            boolean something = parser.isExpectedStartObjectToken() && parser.nextToken() == JsonToken.PROPERTY_NAME;
+            return something
+                    ? context.reportBadDefinition(this.type,
+                            this.type.getName() + " would arrive empty: nothing sets its fields " + names(this.type)
+                                    + " (expected: a record, or a class with setters"
+                                    + " or a constructor that Jackson knows how to call)")
+                    : this.bean.deserialize(parser, context);
+        }
+
+        @Override
+        public @Nullable Object deserializeWithType(JsonParser parser, DeserializationContext context,
+                TypeDeserializer types) {
+            return this.bean.deserializeWithType(parser, context, types);
+        }
+
+    }
+
+}

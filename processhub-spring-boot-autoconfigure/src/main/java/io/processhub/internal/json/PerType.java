@@ -1,0 +1,36 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+import org.springframework.core.ResolvableType;
+
+/**
+ * Something that is found out once for each type, and forgotten with its class.
+ *
+ * @param <T> what is found out
+ */
+public final class PerType<T> {
+
+    private final Function<ResolvableType, T> look;
+
+    private final ClassValue<Map<Type, T>> known = new ClassValue<>() {
+
+        @Override
+        protected Map<Type, T> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+
+    };
+
+    public PerType(Function<ResolvableType, T> look) {
+        this.look = look;
+    }
+
+    public T get(ResolvableType type) {
+        return this.known.get(type.toClass()).computeIfAbsent(type.getType(), (same) -> this.look.apply(type));
+    }
+
+}

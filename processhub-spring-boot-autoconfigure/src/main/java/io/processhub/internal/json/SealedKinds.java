@@ -1,0 +1,146 @@
+package io.processhub.internal.json;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Version;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/**
+ * Lets values of a sealed type say of which kind they are, although it has no annotation:
+ * all kinds are known. What carries any of Jackson's annotations is left as it is.
+ */
+public final class SealedKinds extends NopAnnotationIntrospector {
+
+    private static final long serialVersionUID = 1L;
+
+    private static final String PROPERTY = "@type";
+
+    private static final JsonTypeInfo.Value KIND = JsonTypeInfo.Value.construct(JsonTypeInfo.Id.NAME,
+            JsonTypeInfo.As.PROPERTY, PROPERTY, null, false, null);
+
+    private static final ClassValue<Optional<Class<?>>> BASES = new ClassValue<>() {
+
+        @Override
+        protected Optional<Class<?>> computeValue(Class<?> type) {
+            return isObject(type) ? supertypes(type).filter(SealedKinds::isOpenQuestion).findFirst() : Optional.empty();
+        }
+
+    };
+
+    private static final ClassValue<Boolean> TOLD = new ClassValue<>() {
+
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return base(type) != null || AnnotatedElementUtils.hasAnnotation(type, JsonTypeInfo.class);
+        }
+
+    };
+
+    /** The sealed type as which a value is written if nothing else is known of it. */
+    static @Nullable Class<?> base(Class<?> type) {
+        return BASES.get(type).orElse(null);
+    }
+
+    /**
+     * Of which kinds a value of this type may say that it is; empty if that is not our
+     * business.
+     */
+    public static List<String> names(Class<?> type) {
+        return isOpenQuestion(type)
+                ? kinds(type).map((kind) -> kind.getName().substring(kind.getPackageName().length() + 1))
+                    .distinct()
+                    .toList()
+                : List.of();
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return (type.isSealed() && !type.isEnum())
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedKinds::kinds) : Stream.of(type);
+    }
+
+    /** The only kind that has a constant of this name; null if there is none. */
+    static @Nullable Class<?> ofConstant(Class<?> type, @Nullable String name) {
+        List<Class<?>> found = !isOpenQuestion(type) ? List.of()
+                : kinds(type)
+                    .filter((kind) -> kind.isEnum() && Arrays.stream(kind.getEnumConstants())
+                        .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)))
+                    .distinct()
+                    .toList();
+        return (found.size() == 1) ? found.getFirst() : null;
+    }
+
+    /** Whether something in a collection, or further within, says of which kind it is. */
+    static boolean areIn(Collection<?> values) {
+        return values.stream().anyMatch((value) -> switch (value) {
+            case null -> false;
+            case Collection<?> more -> areIn(more);
+            case Map<?, ?> more -> areIn(more.values());
+            default -> TOLD.get(value.getClass());
+        });
+    }
+
+    /** Whoever reads one as nothing but this kind need not be told. */
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+        return (annotated instanceof AnnotatedClass && base(annotated.getRawType()) != null)
+                ? JsonIgnoreProperties.Value.forIgnoredProperties(PROPERTY) : JsonIgnoreProperties.Value.empty();
+    }
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+        return (annotated instanceof AnnotatedClass && isOpenQuestion(annotated.getRawType())) ? KIND : null;
+    }
+
+    private static boolean isOpenQuestion(Class<?> type) {
+        return type.isSealed() && Modifier.isAbstract(type.getModifiers()) && !type.isEnum()
+                && !type.getName().startsWith("java.")
+                && Stream
+                    .concat(Stream.of(type),
+                            Stream.concat(Arrays.stream(type.getDeclaredMethods()),
+                                    Arrays.stream(type.getDeclaredFields())))
+                    .flatMap((part) -> Arrays.stream(part.getAnnotations()))
+                    .noneMatch(SealedKinds::isOfJackson);
+    }
+
+    private static boolean isOfJackson(Annotation annotation) {
+        String name = annotation.annotationType().getName();
+        return name.startsWith("com.fasterxml.jackson.") || name.startsWith("tools.jackson.");
+    }
+
+    /** Whether it is written as an object, in which there is room for its kind. */
+    private static boolean isObject(Class<?> type) {
+        return !Enum.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type)
+                && !Map.class.isAssignableFrom(type)
+                && Stream.concat(Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredFields()))
+                    .noneMatch((AnnotatedElement part) -> part.isAnnotationPresent(JsonValue.class));
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        return Stream.concat((parent != null) ? Stream.concat(Stream.of(parent), supertypes(parent)) : Stream.empty(),
+                DeclaredTypes.interfaces(type).stream());
+    }
+
+    @Override
+    public Version version() {
+        return Version.unknownVersion();
+    }
+
+}

@@ -1,0 +1,157 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Tells values that a caller and a child of the same JVM may share from those that must
+ * be copied: nobody can change text, numbers, times, enum constants, and records of
+ * these.
+ */
+public final class SharedValues {
+
+    private static final Set<Class<?>> SCALARS = Set.of(String.class, BigDecimal.class, BigInteger.class, UUID.class,
+            URI.class, Duration.class, Period.class, Instant.class, LocalDate.class, LocalTime.class,
+            LocalDateTime.class, OffsetTime.class, OffsetDateTime.class, ZonedDateTime.class, Year.class,
+            YearMonth.class, MonthDay.class, ZoneOffset.class);
+
+    private static final ClassValue<Boolean> SHARED = new ClassValue<>() {
+
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return isShared(type, new HashSet<>());
+        }
+
+    };
+
+    /** The fields of each record class that can hold a value of any size. */
+    private static final ClassValue<List<Field>> SIZED_FIELDS = new ClassValue<>() {
+
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Arrays.stream(type.getDeclaredFields())
+                .filter((field) -> !Modifier.isStatic(field.getModifiers()) && !field.getType().isPrimitive()
+                        && field.trySetAccessible())
+                .toList();
+        }
+
+    };
+
+    private static final long SMALL_VALUE_BYTES = 16;
+
+    private SharedValues() {
+    }
+
+    static boolean isShared(@Nullable Object value) {
+        return value == null || SHARED.get(value.getClass());
+    }
+
+    /** Estimate the size of a shared value in bytes, without serializing it. */
+    public static long sizeOf(@Nullable Object value) {
+        if (value instanceof String text) {
+            return SMALL_VALUE_BYTES + text.length();
+        }
+        long size = SMALL_VALUE_BYTES;
+        if (value instanceof Record) {
+            for (Field field : SIZED_FIELDS.get(value.getClass())) {
+                size += sizeOf(ReflectionUtils.getField(field, value));
+            }
+        }
+        return size;
+    }
+
+    static boolean areShared(@Nullable Object[] values) {
+        for (Object value : values) {
+            if (!isShared(value)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether a shared value would come out of JSON as it is if it was read as this type:
+     * a child must not get another object from far away than from near by.
+     */
+    public static boolean isReadAs(Type type, @Nullable Object value) {
+        if (!(type instanceof Class<?> known)) {
+            return false;
+        }
+        return (value == null) ? known == Object.class || SHARED.get(known) && !known.isPrimitive()
+                : ClassUtils.resolvePrimitiveIfNecessary(known) == value.getClass();
+    }
+
+    /** Types that contain themselves are looked at once. */
+    private static boolean isShared(Class<?> type, Set<Class<?>> seen) {
+        if (ClassUtils.isPrimitiveOrWrapper(type) || SCALARS.contains(type) || isEnum(type)) {
+            return true;
+        }
+        if (!type.isRecord() || isWrittenOtherwise(type)) {
+            return false;
+        }
+        if (seen.add(type)) {
+            for (RecordComponent component : type.getRecordComponents()) {
+                if (!isShared(component.getType(), seen)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Jackson also asks a record for what it computes, which may fail, and heeds
+     * annotations wherever they stand: what these leave out far away must not be there
+     * near by.
+     */
+    private static boolean isWrittenOtherwise(Class<?> type) {
+        return isAnnotated(type) || DeclaredTypes.interfaces(type).stream().anyMatch(SharedValues::isAnnotated)
+                || Arrays.stream(type.getDeclaredMethods())
+                    .anyMatch((method) -> method.getParameterCount() == 0
+                            && method.getName().matches("(get|is)\\p{Lu}.*"));
+    }
+
+    private static boolean isAnnotated(Class<?> type) {
+        List<AnnotatedElement> parts = new ArrayList<>(List.of(type));
+        parts.addAll(Arrays.asList(type.getDeclaredFields()));
+        parts.addAll(Arrays.asList(type.getDeclaredMethods()));
+        parts.addAll(Arrays.asList(type.getDeclaredConstructors()));
+        return parts.stream().anyMatch((part) -> part.getAnnotations().length > 0);
+    }
+
+    /** Constants with a body have a class of their own. */
+    private static boolean isEnum(Class<?> type) {
+        return type.isEnum() || type.getSuperclass() != null && type.getSuperclass().isEnum();
+    }
+
+}

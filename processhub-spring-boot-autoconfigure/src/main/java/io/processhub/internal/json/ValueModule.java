@@ -1,0 +1,207 @@
+package io.processhub.internal.json;
+
+import java.io.File;
+import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.jdk.JDKFromStringDeserializer;
+import tools.jackson.databind.deser.std.FromStringDeserializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.StdSerializer;
+import tools.jackson.databind.ser.std.ToStringSerializer;
+
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.util.unit.DataSize;
+
+/** What values need that Jackson would do otherwise. */
+final class ValueModule extends SimpleModule {
+
+    private static final long serialVersionUID = 1L;
+
+    ValueModule() {
+        // an application may call its own as it likes: one of two that have one name is
+        // lost
+        super(ValueModule.class.getName());
+        addDeserializer(Duration.class, new AnyDuration());
+        addDeserializer(Number.class, new AnyNumber());
+        addSerializer(new ToStringSerializer(DataSize.class));
+        addDeserializer(DataSize.class, new AnySize());
+        addSerializer(Timestamp.class, new ExactTimestamp());
+        addDeserializer(Timestamp.class, new AnyTimestamp());
+        addSerializer(File.class, new ToStringSerializer(File.class));
+        addSerializer(Path.class, new ExactPath());
+        addSerializer(InetSocketAddress.class, new ExactSocketAddress());
+        addDeserializer(InetSocketAddress.class, new AnySocketAddress());
+        setSerializerModifier(new LossySerializationGuard.Writing());
+        setDeserializerModifier(new LossySerializationGuard.Reading());
+    }
+
+    @Override
+    public void setupModule(SetupContext context) {
+        super.setupModule(context);
+        context.appendAnnotationIntrospector(new AmbiguousConstants());
+        context.appendAnnotationIntrospector(new SealedKinds());
+    }
+
+    /** Reads durations as {@code application.yml} does. */
+    private static final class AnyDuration extends ValueDeserializer<Duration> {
+
+        @Override
+        public @Nullable Duration deserialize(JsonParser parser, DeserializationContext context) {
+            String text = parser.getValueAsString("");
+            try {
+                return DurationFormatterUtils.detectAndParse(text);
+            }
+            catch (IllegalArgumentException ex) {
+                return (Duration) context.handleWeirdStringValue(Duration.class, text, "not a duration");
+            }
+        }
+
+    }
+
+    /**
+     * Reads numbers of which nothing is declared, such as those in a map of objects, as
+     * what holds them exactly.
+     */
+    private static final class AnyNumber extends ValueDeserializer<Number> {
+
+        /** With its scale: 1.50 is more than a double can tell. */
+        @Override
+        @SuppressWarnings("BigDecimalEquals")
+        public @Nullable Number deserialize(JsonParser parser, DeserializationContext context) {
+            if (parser.currentToken() != JsonToken.VALUE_NUMBER_FLOAT) {
+                return parser.currentToken().isNumeric() ? parser.getNumberValue()
+                        : (Number) context.handleUnexpectedToken(context.constructType(Number.class), parser);
+            }
+            BigDecimal exact = parser.getDecimalValue();
+            double rounded = exact.doubleValue();
+            return Double.isFinite(rounded) && BigDecimal.valueOf(rounded).equals(exact) ? (Number) rounded : exact;
+        }
+
+    }
+
+    /** Reads sizes as {@code application.yml} does. */
+    private static final class AnySize extends FromStringDeserializer<DataSize> {
+
+        private static final long serialVersionUID = 1L;
+
+        AnySize() {
+            super(DataSize.class);
+        }
+
+        @Override
+        protected DataSize _deserialize(String text, DeserializationContext context) {
+            return DataSize.parse(text);
+        }
+
+    }
+
+    /** Jackson writes its milliseconds only. */
+    private static final class ExactTimestamp extends StdSerializer<Timestamp> {
+
+        ExactTimestamp() {
+            super(Timestamp.class);
+        }
+
+        @Override
+        public void serialize(Timestamp value, JsonGenerator generator, SerializationContext context) {
+            generator.writeString(value.toInstant().toString());
+        }
+
+    }
+
+    /**
+     * Jackson writes where a path leads on this member, which may be elsewhere on
+     * another.
+     */
+    private static final class ExactPath extends StdSerializer<Path> {
+
+        ExactPath() {
+            super(Path.class);
+        }
+
+        @Override
+        public void serialize(Path value, JsonGenerator generator, SerializationContext context) {
+            String text = value.toString();
+            boolean isText = !value.isAbsolute() && value.getFileSystem() == FileSystems.getDefault()
+                    && !text.contains(":");
+            generator.writeString(isText ? text : value.toUri().toString());
+        }
+
+        @Override
+        public void serializeWithType(Path value, JsonGenerator generator, SerializationContext context,
+                TypeSerializer types) {
+            serialize(value, generator, context);
+        }
+
+    }
+
+    /** Written as its number, as an address without a port is. */
+    private static final class ExactSocketAddress extends StdSerializer<InetSocketAddress> {
+
+        ExactSocketAddress() {
+            super(InetSocketAddress.class);
+        }
+
+        @Override
+        public void serialize(InetSocketAddress value, JsonGenerator generator, SerializationContext context) {
+            String host = value.isUnresolved() ? value.getHostString() : value.getAddress().getHostAddress();
+            generator.writeString((host.contains(":") ? "[" + host + "]" : host) + ":" + value.getPort());
+        }
+
+    }
+
+    /** Jackson leaves also a number to be looked up, so that nobody can connect to it. */
+    private static final class AnySocketAddress extends ValueDeserializer<InetSocketAddress> {
+
+        private final ValueDeserializer<?> ofJackson = JDKFromStringDeserializer
+            .findDeserializer(InetSocketAddress.class);
+
+        @Override
+        public @Nullable InetSocketAddress deserialize(JsonParser parser, DeserializationContext context) {
+            InetSocketAddress address = (InetSocketAddress) this.ofJackson.deserialize(parser, context);
+            if (address == null) {
+                return null;
+            }
+            String host = address.getHostString().replaceAll("[\\[\\]]", "");
+            try {
+                return new InetSocketAddress(InetAddress.ofLiteral(host), address.getPort());
+            }
+            catch (IllegalArgumentException ex) {
+                return address;
+            }
+        }
+
+    }
+
+    private static final class AnyTimestamp extends ValueDeserializer<Timestamp> {
+
+        @Override
+        public Timestamp deserialize(JsonParser parser, DeserializationContext context) {
+            String text = parser.getValueAsString("");
+            try {
+                return Timestamp.from(Instant.parse(text));
+            }
+            catch (DateTimeParseException ex) {
+                return Timestamp.from(context.parseDate(text).toInstant());
+            }
+        }
+
+    }
+
+}

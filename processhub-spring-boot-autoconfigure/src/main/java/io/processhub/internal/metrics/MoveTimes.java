@@ -1,0 +1,60 @@
+package io.processhub.internal.metrics;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.micrometer.core.instrument.FunctionTimer;
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubEvent;
+
+/**
+ * Counts the children that came to this member by plan, and how long they ran nowhere.
+ * Safe for use by several threads.
+ */
+final class MoveTimes {
+
+    /** One that was stopped on its way never arrives. */
+    private static final int MOST_UNDER_WAY = 10_000;
+
+    private final Map<ChildKey, Departure> underWay = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ChildKey, Departure> eldest) {
+            return size() > MOST_UNDER_WAY;
+        }
+    };
+
+    private long arrived;
+
+    private long nanos;
+
+    private record Departure(long epoch, long at) {
+    }
+
+    synchronized void hear(ProcessHubEvent.ChildMoved event) {
+        this.underWay.put(event.key(), new Departure(event.epoch(), System.nanoTime()));
+    }
+
+    synchronized void hear(ProcessHubEvent.ChildStarted event) {
+        Departure departure = this.underWay.remove(event.key());
+        if (departure != null && departure.epoch() == event.epoch()) {
+            this.arrived++;
+            this.nanos += System.nanoTime() - departure.at();
+        }
+    }
+
+    synchronized long arrived() {
+        return this.arrived;
+    }
+
+    synchronized double nanos() {
+        return this.nanos;
+    }
+
+    FunctionTimer.Builder<MoveTimes> timer() {
+        return FunctionTimer
+            .builder("processhub.migration", this, MoveTimes::arrived, MoveTimes::nanos, TimeUnit.NANOSECONDS)
+            .description("Children that came to this member by plan: from their new claim until they run");
+    }
+
+}

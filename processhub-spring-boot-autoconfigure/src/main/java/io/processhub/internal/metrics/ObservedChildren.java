@@ -1,0 +1,108 @@
+package io.processhub.internal.metrics;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.internal.child.ChildObserver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes observations of what happens to children: {@code processhub.child.start}, from
+ * the call for the bean until it is built; {@code processhub.child.stop}, from the
+ * interrupt until the thread has ended; {@code processhub.message.send}, from a call
+ * until its answer; and {@code processhub.message.handle}, while a child carries it out,
+ * in the same trace, on whichever member. Ids of children and names of methods are
+ * high-cardinality values, so they are in traces and not in meters.
+ */
+public final class ObservedChildren implements ChildObserver {
+
+    private static final String RECEIVE = "receive";
+
+    private final Supplier<ObservationRegistry> registry;
+
+    /**
+     * Observes children of all hubs.
+     * @param registry asked for at each step, so that a hub does not bring it up early
+     */
+    public ObservedChildren(Supplier<ObservationRegistry> registry) {
+        this.registry = registry;
+    }
+
+    @Override
+    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
+        String verb = step.name().toLowerCase(Locale.ROOT);
+        Observation observation = Observation.createNotStarted("processhub.child." + verb, this.registry.get());
+        return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(), step == Step.START);
+    }
+
+    @Override
+    public @Nullable Sending send(String hubId, ChildKey key, String method) {
+        if (this.registry.get().isNoop()) {
+            return null;
+        }
+        Map<String, String> carrier = new HashMap<>();
+        Observation observation = Observation.createNotStarted("processhub.message.send", () -> {
+            SenderContext<Map<String, String>> context = new SenderContext<>(
+                    (to, name, value) -> carrier.put(name, value), Kind.CLIENT);
+            context.setCarrier(carrier);
+            return context;
+        }, this.registry.get());
+        Ending ending = begin(called(observation, method), "call child", hubId, key, null, false);
+        return (ending == null) ? null : new Sending(carrier, ending);
+    }
+
+    @Override
+    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> carried) {
+        Observation observation = Observation.createNotStarted("processhub.message.handle", () -> {
+            ReceiverContext<Map<String, String>> context = new ReceiverContext<>((from, name) -> carried.get(name),
+                    Kind.SERVER);
+            context.setCarrier(carried);
+            return context;
+        }, this.registry.get());
+        return begin(called(observation, method), "handle " + spec.type(), hubId, spec.key(), spec.type(), true);
+    }
+
+    /** Methods of interfaces travel as {@code package.Type#method(…)}. */
+    private static Observation called(Observation observation, String method) {
+        return observation.isNoop() ? observation
+                : observation.highCardinalityKeyValue("method", method.isEmpty() ? RECEIVE : method);
+    }
+
+    /**
+     * Begins an observation, unless nobody wants it.
+     * @param type of the child; null if it is not told
+     * @param scoped whether it ends on this thread, so that what happens on it meanwhile
+     * is part of it
+     */
+    private static @Nullable Ending begin(Observation observation, String name, String hubId, ChildKey child,
+            @Nullable String type, boolean scoped) {
+        if (observation.isNoop()) {
+            return null;
+        }
+        observation.contextualName(name)
+            .lowCardinalityKeyValue("hub", hubId)
+            .highCardinalityKeyValue("child", child.value());
+        if (type != null) {
+            observation.lowCardinalityKeyValue("type", type);
+        }
+        observation.start();
+        Observation.Scope scope = scoped ? observation.openScope() : Observation.Scope.NOOP;
+        return (failure) -> {
+            scope.close();
+            if (failure != null) {
+                observation.error(failure);
+            }
+            observation.stop();
+        };
+    }
+
+}

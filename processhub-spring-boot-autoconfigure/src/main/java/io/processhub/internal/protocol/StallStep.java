@@ -1,0 +1,42 @@
+package io.processhub.internal.protocol;
+
+import java.util.Locale;
+
+/** What a child that should run, and does not, is waiting for. */
+public enum StallStep {
+
+    /** This member has no quorum. */
+    QUORUM("a quorum"),
+
+    /** No member of the cluster has claimed the child, or its active role. */
+    OWNER("a member that knows their type and matches their placement to claim them"),
+
+    /** A command to the registry map has not succeeded. */
+    REGISTRY("a write to the registry map"),
+
+    /** This member has the claim, but the voters have not granted the child to it. */
+    GRANT("the voters' grant"),
+
+    /** The incarnation has not finished its initialization. */
+    START("their state to be loaded and their bean to be created"),
+
+    /** The previous incarnation has not ended. */
+    STOP("their previous incarnation to end");
+
+    private final String description;
+
+    StallStep(String description) {
+        this.description = description;
+    }
+
+    /** Return the name used in log messages, health details and meter tags. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Return a phrase that completes "waiting for". */
+    public String description() {
+        return this.description;
+    }
+
+}

@@ -1,0 +1,157 @@
+package io.processhub.internal.protocol;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
+import io.processhub.DistributionStrategy;
+import io.processhub.LoadSampling;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks a strategy only about members that can run the children in question: those whose
+ * application has their types. Mostly these are all, and the strategy is asked once.
+ *
+ * @param strategy that is asked
+ */
+public record TypeFilteringDistribution(DistributionStrategy strategy) implements DistributionStrategy {
+
+    /** Children that the same members can run, and these members. */
+    private record Group(List<Member> members, List<ChildSpec> specs) {
+    }
+
+    private static List<Group> groups(Collection<ChildSpec> specs, List<Member> members) {
+        List<Group> groups = new ArrayList<>(1);
+        Map<String, Group> byType = new HashMap<>();
+        for (ChildSpec spec : specs) {
+            byType.computeIfAbsent(spec.type(), (type) -> group(type, members, groups)).specs().add(spec);
+        }
+        return groups;
+    }
+
+    /** One for all types that the same members know. */
+    private static Group group(String type, List<Member> members, List<Group> groups) {
+        List<Member> able = members.stream().allMatch((member) -> member.knows(type)) ? members
+                : members.stream().filter((member) -> member.knows(type)).toList();
+        return groups.stream().filter((group) -> group.members().equals(able)).findFirst().orElseGet(() -> {
+            Group added = new Group(able, new ArrayList<>());
+            groups.add(added);
+            return added;
+        });
+    }
+
+    /**
+     * A context in which there are these members only, and children that they can run.
+     */
+    private record Among(List<Member> members, DistributionContext context) implements DistributionContext {
+
+        @Override
+        public int copies() {
+            return this.context.copies();
+        }
+
+        @Override
+        public List<MemberId> holders(ChildKey key) {
+            return this.context.holders(key);
+        }
+
+        @Override
+        public Collection<ChildSpec> children() {
+            return this.context.children()
+                .stream()
+                .filter((spec) -> this.members.stream().anyMatch((member) -> member.knows(spec.type())))
+                .toList();
+        }
+
+        @Override
+        public double load(MemberId member) {
+            return this.context.load(member);
+        }
+
+    }
+
+    private static boolean isOfAll(List<Group> groups, List<Member> members) {
+        return groups.isEmpty() || groups.size() == 1 && groups.getFirst().members() == members;
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+        List<Group> groups = groups(specs, members);
+        if (isOfAll(groups, members)) {
+            return this.strategy.owners(specs, members, copies);
+        }
+        Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
+        groups.forEach((group) -> owners
+            .putAll(ownersIn(group, () -> this.strategy.owners(group.specs(), group.members(), copies))));
+        return owners;
+    }
+
+    /** Strategies may rely on it that there is somebody. */
+    private static Map<ChildKey, List<Member>> ownersIn(Group group, Supplier<Map<ChildKey, List<Member>>> strategy) {
+        if (!group.members().isEmpty()) {
+            return strategy.get();
+        }
+        Map<ChildKey, List<Member>> nobody = new LinkedHashMap<>();
+        group.specs().forEach((spec) -> nobody.put(spec.key(), List.of()));
+        return nobody;
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
+        List<Member> members = context.members();
+        List<Group> groups = groups(specs, members);
+        if (isOfAll(groups, members)) {
+            return this.strategy.owners(specs, context);
+        }
+        Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
+        groups.forEach((group) -> owners
+            .putAll(ownersIn(group, () -> this.strategy.owners(group.specs(), new Among(group.members(), context)))));
+        return owners;
+    }
+
+    @Override
+    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
+        List<Member> members = context.members();
+        List<Group> groups = groups(specs, members);
+        if (members.isEmpty() || isOfAll(groups, members)) {
+            return this.strategy.refusals(specs, context);
+        }
+        Map<ChildKey, String> refusals = new LinkedHashMap<>();
+        for (Group group : groups) {
+            if (group.members().isEmpty()) {
+                group.specs()
+                    .forEach((spec) -> refusals.put(spec.key(),
+                            "no member that takes children has its type '" + spec.type() + "'"));
+            }
+            else {
+                refusals.putAll(this.strategy.refusals(group.specs(), new Among(group.members(), context)));
+            }
+        }
+        return refusals;
+    }
+
+    @Override
+    public Map<MemberId, Double> shares(List<Member> members) {
+        return this.strategy.shares(members);
+    }
+
+    @Override
+    public boolean trustsCaller() {
+        return this.strategy.trustsCaller();
+    }
+
+    @Override
+    public @Nullable LoadSampling loadSampling() {
+        return this.strategy.loadSampling();
+    }
+
+}

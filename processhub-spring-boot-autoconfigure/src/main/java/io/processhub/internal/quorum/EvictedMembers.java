@@ -1,0 +1,72 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MembershipView;
+
+/**
+ * Tracks former voters that may only be paused or cut off, and so could continue if the
+ * remaining voters died. A wrong guess costs availability, never safety.
+ */
+final class EvictedMembers {
+
+    /** Leases for which several remaining voters expect an evicted member back. */
+    private static final int EXPECTED_LEASES = 10;
+
+    private final LocalMember member;
+
+    private final LeaseTimes times;
+
+    private final Duration outage;
+
+    private final Map<MemberId, Instant> lastVoted = new LinkedHashMap<>();
+
+    private List<MemberId> previousVoters = List.of();
+
+    EvictedMembers(LocalMember member, LeaseTimes times, Duration outage) {
+        this.member = member;
+        this.times = times;
+        this.outage = outage;
+    }
+
+    /** Record the current voters; to be called periodically. */
+    void update(Collection<MemberId> voters) {
+        Instant now = this.member.now();
+        MembershipView directory = this.member.directory();
+        // the previous voters too, so that an eviction counts from when it is noticed
+        this.previousVoters.forEach((voter) -> this.lastVoted.put(voter, now));
+        voters.forEach((voter) -> this.lastVoted.put(voter, now));
+        this.previousVoters = List.copyOf(voters);
+        this.lastVoted.entrySet()
+            .removeIf((voter) -> voter.getKey().equals(this.member.self())
+                    || directory.hasLeft(voter.getKey().address()) || now.isAfter(voter.getValue().plus(this.outage)));
+    }
+
+    /**
+     * Return whether a member outside these voters is expected back. A single voter
+     * expects it for longer, because one more failure would stop all children.
+     */
+    boolean isAnyExpected(Collection<MemberId> voters) {
+        Duration window = (voters.size() == 1) ? this.outage : this.times.duration().multipliedBy(EXPECTED_LEASES);
+        return this.lastVoted.entrySet()
+            .stream()
+            .filter((former) -> voters.stream().noneMatch((voter) -> voter.address().equals(former.getKey().address())))
+            .anyMatch((former) -> this.member.now().isBefore(former.getValue().plus(window))
+                    && !hasCrashed(former.getKey(), former.getValue()));
+    }
+
+    /** The cluster removes a member sooner than a silent one if its connections close. */
+    private boolean hasCrashed(MemberId former, Instant evictedAt) {
+        MembershipView directory = this.member.directory();
+        return !directory.isHere(former)
+                && directory.departure(former).isBefore(evictedAt.plus(this.times.percent(50)));
+    }
+
+}

@@ -1,0 +1,346 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import io.processhub.ChildKey;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.protocol.VotingMessage;
+
+/**
+ * Asks a quorum to keep children for this member, or for one it hands them to, and for
+ * nobody else.
+ */
+public final class Grants {
+
+    /** More than a request and its answers take. */
+    private static final Duration TURN = Duration.ofMillis(50);
+
+    private final LocalMember member;
+
+    private final LeaseTimes times;
+
+    private final Voting voting;
+
+    private final Lease lease;
+
+    private final ChildrenHere children;
+
+    private final Map<ChildKey, Long> wanted = new LinkedHashMap<>();
+
+    private final Map<MemberId, Map<ChildKey, Long>> handing = new LinkedHashMap<>();
+
+    private final Map<Long, Ask> open = new LinkedHashMap<>();
+
+    private final Set<ChildKey> asked = new HashSet<>();
+
+    private final Map<ChildKey, Instant> notBefore = new HashMap<>();
+
+    /** Epochs that others were granted, of children that were refused. */
+    private final Map<ChildKey, Long> floors = new HashMap<>();
+
+    private final Map<ChildKey, Handed> handed = new HashMap<>();
+
+    /** Children that someone has looked for in this round of decisions. */
+    private final Set<ChildKey> used = new HashSet<>();
+
+    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, ChildrenHere children) {
+        this.member = member;
+        this.times = times;
+        this.voting = voting;
+        this.lease = lease;
+        this.children = children;
+    }
+
+    private record Handed(MemberId to, long epoch, Instant at) {
+    }
+
+    /** One request to all voters. */
+    private static final class Ask {
+
+        private final Instant sentAt;
+
+        private final Term term;
+
+        private final MemberId holder;
+
+        private final Map<ChildKey, Long> grants;
+
+        private final Map<String, Boolean> votes = new HashMap<>();
+
+        private final Map<ChildKey, Integer> refusals = new HashMap<>();
+
+        private long longestWait;
+
+        Ask(Instant sentAt, Term term, MemberId holder, Map<ChildKey, Long> grants) {
+            this.sentAt = sentAt;
+            this.term = term;
+            this.holder = holder;
+            this.grants = new LinkedHashMap<>(grants);
+        }
+
+    }
+
+    /**
+     * Epoch under which this member may claim a child, greater than {@code above}; 0 if
+     * it has yet to be granted, which then is asked for. Where no quorum is needed, it is
+     * {@code preferred}.
+     */
+    public long epochFor(ChildKey key, long above, long preferred) {
+        if (!this.voting.isRequired()) {
+            return preferred;
+        }
+        this.used.add(key);
+        long held = this.lease.epochOf(key);
+        if (held > above) {
+            return this.lease.covers(key) ? held : 0;
+        }
+        if (mayAsk(key)) {
+            this.wanted.put(key, Math.max(preferred, floor(key) + 1));
+        }
+        return 0;
+    }
+
+    /** Whether a child may run here under this epoch now; asks for it otherwise. */
+    public boolean permit(ChildKey key, long epoch) {
+        return epochFor(key, epoch - 1, epoch) == epoch;
+    }
+
+    /** Whether a child is held, but only under a later epoch than this. */
+    public boolean isAhead(ChildKey key, long epoch) {
+        return this.voting.isRequired() && this.lease.epochOf(key) > epoch;
+    }
+
+    /** Whether the voters have refused a child a moment ago. */
+    public boolean isRefused(ChildKey key) {
+        return this.notBefore.containsKey(key);
+    }
+
+    /**
+     * Epoch under which a child may be handed to another member; 0 if the voters have yet
+     * to be asked, which then is done. It must have stopped.
+     */
+    public long epochToHand(ChildKey key, MemberId to, long above) {
+        if (!this.voting.isRequired()) {
+            return above + 1;
+        }
+        Handed done = this.handed.remove(key);
+        if (done != null && done.to().equals(to) && done.epoch() > Math.max(above, this.voting.floor())
+                && isFresh(done)) {
+            return done.epoch();
+        }
+        if (mayAsk(key)) {
+            long epoch = Math.max(above, Math.max(floor(key), this.lease.epochOf(key)));
+            this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
+            // voters may keep it for the other one from now on, whether the answer
+            // arrives or not
+            this.children.offered(key);
+        }
+        return 0;
+    }
+
+    private boolean isFresh(Handed grant) {
+        return this.member.now().isBefore(grant.at().plus(this.times.duration()));
+    }
+
+    private long floor(ChildKey key) {
+        return Math.max(this.floors.getOrDefault(key, 0L), this.voting.floor());
+    }
+
+    private boolean mayAsk(ChildKey key) {
+        return !this.asked.contains(key) && !this.member.now().isBefore(this.notBefore.getOrDefault(key, Instant.MIN));
+    }
+
+    /** Gives up what was granted and nobody needs, among these children. */
+    public void releaseUnused(List<ChildKey> settled) {
+        if (!this.voting.isRequired()) {
+            return;
+        }
+        for (ChildKey key : settled) {
+            if (!this.used.contains(key) && !this.asked.contains(key) && !isRefused(key)) {
+                this.floors.remove(key);
+                this.handed.computeIfPresent(key, (k, grant) -> isFresh(grant) ? grant : null);
+            }
+            if (!this.used.contains(key) && !this.children.needs(key)) {
+                this.lease.release(key);
+            }
+        }
+        this.used.clear();
+    }
+
+    /** Sends what was asked for in this round of decisions. */
+    void flush() {
+        askOthers();
+        send(this.member.self(), this.wanted);
+        this.handing.forEach(this::send);
+        this.wanted.clear();
+        this.handing.clear();
+    }
+
+    /** Where all voters have to answer, one may have been struck off that was asked. */
+    private void askOthers() {
+        Term present = this.voting.term();
+        List.copyOf(this.open.entrySet())
+            .stream()
+            .filter((ask) -> present.leader().isEmpty() && !ask.getValue().term.equals(present))
+            .forEach((ask) -> expire(ask.getKey()));
+    }
+
+    private void send(MemberId holder, Map<ChildKey, Long> grants) {
+        VoterSet electorate = this.voting.electorate();
+        if (electorate == null) {
+            return;
+        }
+        for (List<Map.Entry<ChildKey, Long>> chunk : Outbox.chunks(List.copyOf(grants.entrySet()))) {
+            Map<ChildKey, Long> part = new LinkedHashMap<>();
+            chunk.forEach((grant) -> part.put(grant.getKey(), grant.getValue()));
+            send(electorate, new Ask(this.member.now(), electorate.term(), holder, part));
+        }
+    }
+
+    private void send(VoterSet electorate, Ask ask) {
+        long sequence = this.member.nextSequence();
+        this.open.put(sequence, ask);
+        this.asked.addAll(ask.grants.keySet());
+        for (Member voter : this.voting.voters()) {
+            this.member.send(voter.node(),
+                    new VotingMessage.GrantRequest(this.member.self(), this.member.directory().self().node(), sequence,
+                            electorate.term(), electorate, ask.holder, ask.grants));
+        }
+        Duration answerTime = this.times.answerTime();
+        this.member.later(answerTime, () -> expire(sequence));
+    }
+
+    void receive(VotingMessage.GrantAnswer answer) {
+        Ask ask = this.open.get(answer.sequence());
+        if (this.voting.adopt(answer.stand().electorate(), false)) {
+            this.lease.askSoon();
+        }
+        VoterSet electorate = this.voting.electorate();
+        if (ask == null || electorate == null || !answer.confirmed() || isLate(ask)
+                || !ask.term.equals(electorate.term())) {
+            return;
+        }
+        ask.votes.put(answer.voter().address(), true);
+        answer.refused().forEach((key, refusal) -> {
+            ask.refusals.merge(key, 1, Integer::sum);
+            this.floors.merge(key, refusal.epoch(), Math::max);
+            ask.longestWait = Math.max(ask.longestWait, refusal.waitMillis());
+        });
+        count(answer.sequence(), ask, electorate);
+    }
+
+    private boolean isLate(Ask ask) {
+        return this.member.now().isAfter(ask.sentAt.plus(this.times.answerTime()));
+    }
+
+    private void count(long sequence, Ask ask, VoterSet electorate) {
+        int votes = electorate.count(ask.votes);
+        List<ChildKey> granted = new ArrayList<>();
+        List<ChildKey> refused = new ArrayList<>();
+        List<ChildKey> undecided = new ArrayList<>();
+        ask.grants.keySet().forEach((key) -> {
+            int refusals = ask.refusals.getOrDefault(key, 0);
+            if (votes - refusals >= electorate.quorum()) {
+                granted.add(key);
+            }
+            else if (refusals > electorate.voters().size() - electorate.quorum()) {
+                refused.add(key);
+            }
+            else if (refusals > 0) {
+                undecided.add(key);
+            }
+        });
+        granted.forEach((key) -> granted(ask, key));
+        refuse(sequence, ask, refused, pause(ask));
+        if (this.voting.voters().stream().allMatch((voter) -> ask.votes.containsKey(voter.id().address()))) {
+            refuse(sequence, ask, undecided, turn());
+        }
+        if (ask.grants.isEmpty()) {
+            this.open.remove(sequence);
+        }
+    }
+
+    private void granted(Ask ask, ChildKey key) {
+        long epoch = Objects.requireNonNull(ask.grants.remove(key));
+        this.asked.remove(key);
+        this.floors.remove(key);
+        this.notBefore.remove(key);
+        if (ask.holder.equals(this.member.self())) {
+            this.lease.hold(key, epoch);
+        }
+        else {
+            this.handed.put(key, new Handed(ask.holder, epoch, this.member.now()));
+            this.member.work().soon(key);
+        }
+    }
+
+    /**
+     * Time until this member tries again when those who are here disagree: they have
+     * heard two members in different orders, who must not ask together once more.
+     */
+    private Duration turn() {
+        List<MemberId> members = this.member.directory().members().stream().map(Member::id).toList();
+        return TURN.multipliedBy(members.indexOf(this.member.self()) + 1L);
+    }
+
+    /** Time until it does when a child is refused: until its holder's is over, mostly. */
+    private Duration pause(Ask ask) {
+        Duration longest = this.times.interval();
+        Duration wait = Duration.ofMillis(Math.max(10, ask.longestWait));
+        return (wait.compareTo(longest) < 0) ? wait : longest;
+    }
+
+    /**
+     * Lets the voters forget a request that has failed, and tries again a little later.
+     */
+    private void refuse(long sequence, Ask ask, List<ChildKey> keys, Duration pause) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        Map<ChildKey, Long> unused = new LinkedHashMap<>();
+        Instant again = this.member.now().plus(pause);
+        for (ChildKey key : keys) {
+            Long epoch = ask.grants.remove(key);
+            this.asked.remove(key);
+            this.notBefore.put(key, again);
+            unused.put(key, (epoch == null) ? 0 : epoch);
+        }
+        if (ask.holder.equals(this.member.self())) {
+            this.voting.voters()
+                .forEach((voter) -> this.member.send(voter.node(),
+                        new VotingMessage.GrantWithdrawal(this.member.self(), sequence, unused)));
+        }
+        this.member.work().soon(keys);
+        this.member.timers().at(again, () -> askAgain(keys, again));
+    }
+
+    private void askAgain(List<ChildKey> keys, Instant at) {
+        for (ChildKey key : keys) {
+            if (this.notBefore.remove(key, at)) {
+                this.member.work().soon(key);
+            }
+        }
+    }
+
+    private void expire(long sequence) {
+        Ask ask = this.open.remove(sequence);
+        if (ask != null) {
+            refuse(sequence, ask, List.copyOf(ask.grants.keySet()), pause(ask));
+        }
+    }
+
+}

@@ -1,0 +1,70 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+
+import io.processhub.internal.protocol.ArbiterRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long the arbiter's ruling has not been confirmed. The ruling's timestamp
+ * is only compared with its previous value and time is taken from this member's clock, so
+ * a step of the arbiter's clock has no effect.
+ */
+final class IdleRulingDetector {
+
+    private final Duration outage;
+
+    private @Nullable ArbiterRecord last;
+
+    private Instant unchangedSince = Instant.MAX;
+
+    private Duration ageAtFirstRead = Duration.ZERO;
+
+    private boolean started;
+
+    private boolean changed;
+
+    IdleRulingDetector(Duration outage) {
+        this.outage = outage;
+    }
+
+    /** Record a response of the arbiter that has just arrived. */
+    void observe(@Nullable ArbiterRecord ruling, Instant sentAt, Instant now) {
+        ArbiterRecord before = this.last;
+        if (ruling == null || before == null || ruling.number() != before.number()
+                || !ruling.confirmedAt().equals(before.confirmedAt())) {
+            this.unchangedSince = now;
+            this.changed = this.started;
+            this.ageAtFirstRead = (ruling == null || this.started) ? Duration.ZERO : age(ruling, sentAt);
+        }
+        this.started = true;
+        this.last = ruling;
+    }
+
+    /**
+     * A member that starts long after all others died should not wait for the whole
+     * outage time again. It accepts the age on which both clocks agree.
+     */
+    private static Duration age(ArbiterRecord ruling, Instant sentAt) {
+        Instant earlier = sentAt.isBefore(ruling.at()) ? sentAt : ruling.at();
+        return earlier.isAfter(ruling.confirmedAt()) ? Duration.between(ruling.confirmedAt(), earlier) : Duration.ZERO;
+    }
+
+    /** Return whether any member has written the ruling since this one first read it. */
+    boolean hasChanged() {
+        return this.changed;
+    }
+
+    /** Return whether the voters have stopped, unless they have confirmed it since. */
+    boolean isExpired(Instant now) {
+        ArbiterRecord ruling = this.last;
+        if (ruling == null) {
+            return false;
+        }
+        Duration idle = Duration.between(this.unchangedSince, now);
+        return idle.plus(this.ageAtFirstRead).compareTo(this.outage) > 0
+                || (ruling.timeout().isPositive() && idle.compareTo(ruling.timeout()) > 0);
+    }
+
+}

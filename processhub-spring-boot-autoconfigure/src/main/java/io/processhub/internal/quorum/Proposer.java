@@ -1,0 +1,350 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MembershipView;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.protocol.VotingMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the electorate when members come or go, if this member is the eldest. Each
+ * change is agreed on by most of the electorate before and after it (single-decree Paxos
+ * for each term, one voter more or less at a time, as Raft changes its members), so that
+ * any quorum of one has a voter in common with any quorum of the next.
+ */
+final class Proposer implements VoterSetManager {
+
+    private final LocalMember member;
+
+    private final LeaseTimes times;
+
+    private final PartitionToleranceStrategy strategy;
+
+    private final PaxosVoting voting;
+
+    private final Lease lease;
+
+    private final LongSupplier highestEpoch;
+
+    private final NextElectorate nextElectorate;
+
+    private @Nullable Proposal proposal;
+
+    /** Term that this chair has seen agreed on. */
+    private Term agreed = Term.NONE;
+
+    private long outbid;
+
+    /** Latest electorate told of that a promise has kept this member from accepting. */
+    private @Nullable VoterSet refused;
+
+    private Instant lastLook = Instant.MAX;
+
+    private Instant awakeSince = Instant.MIN;
+
+    /**
+     * Proposer of a member, which has to be the eldest to use it.
+     * @param highestEpoch no epoch is known to have been granted that is greater
+     */
+    Proposer(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy, PaxosVoting voting, Lease lease,
+            LongSupplier highestEpoch) {
+        this.member = member;
+        this.times = times;
+        this.strategy = strategy;
+        this.voting = voting;
+        this.lease = lease;
+        this.highestEpoch = highestEpoch;
+        this.nextElectorate = new NextElectorate(member, times, strategy, voting, lease);
+    }
+
+    @Override
+    public void look() {
+        notePause();
+        this.nextElectorate.noteMembers();
+        Proposal current = this.proposal;
+        if (!isEldest()) {
+            this.proposal = null;
+        }
+        else if (current != null) {
+            goOn(current);
+        }
+        else if (isAwake()) {
+            begin();
+        }
+    }
+
+    private void goOn(Proposal current) {
+        if (current.proposed == null) {
+            countPromises(current, isAged(current, 2));
+        }
+        if (this.proposal == current && isAged(current, 1)) {
+            this.proposal = null;
+        }
+    }
+
+    private boolean isAged(Proposal current, int parts) {
+        return !this.member.now().isBefore(current.since.plus(this.times.duration().dividedBy(parts)));
+    }
+
+    private boolean isEldest() {
+        List<Member> staying = this.member.directory().staying();
+        return !staying.isEmpty() && staying.getFirst().id().equals(this.member.self());
+    }
+
+    private void begin() {
+        VoterSet present = this.voting.electorate();
+        VoterSet told = this.refused;
+        if (present == null && told != null) {
+            prepareAgain(open(), told);
+        }
+        else if (present == null) {
+            List<Member> here = this.member.directory().members();
+            if (knowsEveryone() && here.size() >= needed(here) && !this.voting.isMissingElectorate()) {
+                prepare(open(), here);
+            }
+        }
+        else if (this.voting.voters().size() >= present.majority()) {
+            VoterSet next = this.nextElectorate.next(present);
+            boolean overtaken = this.outbid > present.term().ballot();
+            if (next != null && this.agreed.equals(present.term()) && !overtaken) {
+                propose(new Proposal(present.term().first(), this.member.now()), present, next);
+            }
+            else if (next != null || overtaken) {
+                prepare(open(), this.voting.voters());
+            }
+        }
+    }
+
+    /** Nodes without the hub keep silent for ever. */
+    private boolean knowsEveryone() {
+        Instant arrival = this.member.directory().lastArrival();
+        return this.member.directory().isAcquainted()
+                || !arrival.equals(Instant.EPOCH) && !this.member.now().isBefore(arrival.plus(MembershipView.SILENCE));
+    }
+
+    private Proposal open() {
+        long highest = Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot()));
+        Term ballot = new Term(Math.max(highest + 1, this.member.freshEpoch()), this.member.self().address(), 0);
+        Proposal next = new Proposal(ballot, this.member.now());
+        next.latest = this.voting.electorate();
+        this.proposal = next;
+        return next;
+    }
+
+    private void prepare(Proposal next, List<Member> voters) {
+        String here = this.member.directory().self().node();
+        voters.stream()
+            .filter((voter) -> next.asked.add(voter.node()))
+            .forEach((voter) -> this.member.send(voter.node(),
+                    new VotingMessage.Prepare(here, next.ballot, next.latest)));
+    }
+
+    /** Those who vote in an electorate that another voter has told of. */
+    private void prepareAgain(Proposal current, VoterSet latest) {
+        current.latest = latest;
+        current.asked.clear();
+        prepare(current,
+                this.member.directory().members().stream().filter((member) -> latest.hasVoter(member.id())).toList());
+    }
+
+    @Override
+    public void receive(VotingMessage.Prepare prepare) {
+        PaxosVoting voting = this.voting;
+        boolean given = voting.promise(prepare.ballot(), prepare.latest());
+        this.member.send(prepare.replyTo(), new VotingMessage.Promise(this.member.self(), prepare.ballot(), given,
+                voting.promised(), voting.knowsItsPromises(prepare.latest()), voting.electorate()));
+    }
+
+    @Override
+    public void receive(VotingMessage.Promise promise) {
+        Proposal current = this.proposal;
+        if (!promise.given()) {
+            heardOf(promise.promised());
+        }
+        if (current == null || !current.ballot.equals(promise.ballot()) || current.proposed != null) {
+            return;
+        }
+        if (!promise.given()) {
+            this.proposal = null;
+            return;
+        }
+        current.promises.put(promise.voter().address(), true);
+        if (promise.remembers()) {
+            current.binding.put(promise.voter().address(), true);
+        }
+        VoterSet theirs = promise.electorate();
+        if (theirs != null && (current.latest == null || theirs.term().isAfter(current.latest.term()))) {
+            prepareAgain(current, theirs);
+        }
+        countPromises(current, false);
+    }
+
+    /** A ballot that was begun by another member, and that this one has to exceed. */
+    @Override
+    public void heardOf(Term promised) {
+        this.outbid = Math.max(this.outbid, promised.ballot());
+    }
+
+    private void countPromises(Proposal current, boolean impatient) {
+        VoterSet latest = current.latest;
+        List<Member> here = this.member.directory().members();
+        if (latest != null) {
+            if (latest.count(current.binding) >= latest.majority()) {
+                propose(current, null, latest.in(current.ballot));
+            }
+        }
+        else if (!this.voting.isMissingElectorate() && (impatient || current.promises.size() >= here.size())) {
+            found(current, here);
+        }
+    }
+
+    /**
+     * Nobody knows of an electorate: those who have promised are the first, if they are
+     * most of those who ever met, so that no two sides of an early split do the same.
+     */
+    private void found(Proposal current, List<Member> here) {
+        LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
+        here.stream()
+            .map((member) -> member.id().address())
+            .filter(current.promises::containsKey)
+            .forEach((address) -> voters.put(address, current.ballot));
+        if (voters.size() >= needed(here)) {
+            VoterSet first = electorate(current.ballot, voters, 0);
+            propose(current, null, first);
+        }
+    }
+
+    private int needed(List<Member> here) {
+        int quorum = VoterSet.quorum(this.strategy, here.size(), 0);
+        return Math.max(quorum, this.member.directory().mostMembers() / 2 + 1);
+    }
+
+    private VoterSet electorate(Term term, LinkedHashMap<String, Term> voters, int resizedTo) {
+        int quorum = VoterSet.quorum(this.strategy,
+                (resizedTo > 0) ? Math.max(resizedTo, voters.size()) : voters.size(), resizedTo);
+        while (2 * quorum <= voters.size()) {
+            voters.pollLastEntry();
+        }
+        Map<String, MemberId> letIn = new HashMap<>();
+        this.member.directory()
+            .members()
+            .stream()
+            .map(Member::id)
+            .filter((id) -> voters.containsKey(id.address()))
+            .forEach((id) -> letIn.put(id.address(), id));
+        return new VoterSet(term, voters, letIn, quorum, resizedTo, this.highestEpoch.getAsLong());
+    }
+
+    private void propose(Proposal current, @Nullable VoterSet before, VoterSet proposed) {
+        this.proposal = current;
+        current.before = before;
+        current.proposed = proposed;
+        send(proposed, false);
+    }
+
+    private void send(VoterSet proposed, boolean forced) {
+        String here = this.member.directory().self().node();
+        this.member.directory()
+            .members()
+            .forEach((member) -> this.member.send(member.node(), new VotingMessage.Propose(here, proposed, forced)));
+    }
+
+    @Override
+    public void receive(VotingMessage.Propose propose) {
+        PaxosVoting voting = this.voting;
+        if (voting.adopt(propose.electorate(), propose.forced())) {
+            this.lease.askSoon();
+        }
+        else if (voting.isForbidden(propose.electorate())) {
+            refuse(propose);
+        }
+        if (voting.term().equals(propose.electorate().term()) && voting.remembers()) {
+            this.member.send(propose.replyTo(), new VotingMessage.Accepted(this.member.self(), voting.term()));
+        }
+    }
+
+    /**
+     * Whoever proposes it has to exceed what this member promised, or it stays outside;
+     * if this is the eldest, nobody else will.
+     */
+    private void refuse(VotingMessage.Propose propose) {
+        PaxosVoting voting = this.voting;
+        heardOf(voting.promised());
+        if (this.refused == null || propose.electorate().term().isAfter(this.refused.term())) {
+            this.refused = propose.electorate();
+        }
+        this.member.send(propose.replyTo(),
+                new VotingMessage.Promise(this.member.self(), propose.electorate().term().first(), false,
+                        voting.promised(), voting.remembers(), voting.electorate()));
+    }
+
+    @Override
+    public void receive(VotingMessage.Accepted accepted) {
+        Proposal current = this.proposal;
+        VoterSet proposed = (current == null) ? null : current.proposed;
+        if (current == null || proposed == null || !proposed.term().equals(accepted.term())) {
+            return;
+        }
+        current.acceptances.put(accepted.voter().address(), true);
+        VoterSet before = current.before;
+        if (proposed.count(current.acceptances) >= proposed.majority()
+                && (before == null || before.count(current.acceptances) >= before.majority())) {
+            this.agreed = proposed.term();
+            this.nextElectorate.agreed();
+            this.proposal = null;
+            look();
+        }
+    }
+
+    @Override
+    public void tell(String node) {
+        VoterSet present = this.voting.electorate();
+        if (present != null) {
+            this.member.send(node, new VotingMessage.Propose(this.member.directory().self().node(), present, false));
+        }
+    }
+
+    /** Who is thought to be here after a pause may have gone while it lasted. */
+    private void notePause() {
+        Duration lease = this.times.duration();
+        if (this.lastLook.isBefore(this.member.now().minus(lease))) {
+            this.awakeSince = this.member.now();
+        }
+        this.lastLook = this.member.now();
+    }
+
+    private boolean isAwake() {
+        return this.awakeSince.isBefore(this.member.now().minus(this.times.duration()));
+    }
+
+    @Override
+    public void resize(int members) {
+        LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
+        VoterSet present = this.voting.electorate();
+        long ballot = Math.max(this.member.freshEpoch(),
+                Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot())) + 1);
+        Term term = new Term(ballot, this.member.self().address(), 0);
+        for (Member member : this.member.directory().staying()) {
+            String address = member.id().address();
+            voters.put(address, (present == null) ? term : present.voters().getOrDefault(address, term));
+        }
+        // of more than there are, those are gone that do not answer
+        List<String> silent = this.voting.without(this.lease.answering());
+        voters.keySet().removeAll((members < voters.size()) ? silent : List.of());
+        this.proposal = null;
+        send(electorate(term, voters, members), true);
+    }
+
+}

@@ -1,0 +1,77 @@
+package io.processhub.internal.quorum;
+
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VotingMessage;
+
+/** Votes on what other members, and this one, ask for. */
+final class Voter {
+
+    private final LocalMember member;
+
+    private final LeaseTimes times;
+
+    private final Voting voting;
+
+    private final GrantTable table;
+
+    Voter(LocalMember member, LeaseTimes times, Voting voting, GrantTable table) {
+        this.member = member;
+        this.times = times;
+        this.voting = voting;
+        this.table = table;
+    }
+
+    void receive(VotingMessage.LeaseRequest request) {
+        Voting voting = this.voting;
+        voting.adopt(request.electorate(), false);
+        if (this.table.isOld(request) || !voting.mayVote() && !voting.isBeyond(request.term())) {
+            return;
+        }
+        boolean counts = voting.mayVote() && voting.term().equals(request.term());
+        Map<ChildKey, Long> contested = counts ? this.table.renew(request, this.member.now()) : null;
+        this.member.send(request.replyTo(),
+                new VotingMessage.LeaseAnswer(this.member.self(), request.sequence(), contested != null,
+                        (contested == null) ? Map.of() : contested, voting.stand(request.term()),
+                        this.times.duration()));
+    }
+
+    void receive(VotingMessage.GrantRequest request) {
+        Voting voting = this.voting;
+        voting.adopt(request.electorate(), false);
+        if (!voting.mayVote() && !voting.isBeyond(request.term())) {
+            return;
+        }
+        boolean counts = voting.mayVote() && voting.term().equals(request.term());
+        this.member.send(request.replyTo(),
+                new VotingMessage.GrantAnswer(this.member.self(), request.sequence(), counts,
+                        counts ? this.table.grant(request, this.member.now()) : Map.of(),
+                        voting.stand(request.term())));
+    }
+
+    void receive(VotingMessage.GrantWithdrawal withdrawal) {
+        this.table.withdraw(withdrawal);
+    }
+
+    /** A member will never act again, so it needs nothing any more. */
+    void gone(MemberId member) {
+        this.table.gone(member);
+    }
+
+    void receive(VotingMessage.TableRequest request) {
+        List<List<VotingMessage.Grant>> parts = Outbox.chunks(this.table.all());
+        for (int i = 0; i < Math.max(1, parts.size()); i++) {
+            this.member.send(request.replyTo(),
+                    new VotingMessage.TableAnswer(this.member.self(), request.number(), this.voting.stand(Term.NONE),
+                            this.table.floor(), i, Math.max(1, parts.size()),
+                            parts.isEmpty() ? List.of() : parts.get(i)));
+        }
+    }
+
+}

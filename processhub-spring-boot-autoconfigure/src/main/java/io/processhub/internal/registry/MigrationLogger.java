@@ -1,0 +1,102 @@
+package io.processhub.internal.registry;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.LocalMember;
+
+/**
+ * Has the log say which children have come to this member, from where and why, and which
+ * that were stopped here run here again: one line for all that come together. Whoever
+ * they have left may not be there to tell it.
+ */
+final class MigrationLogger {
+
+    /** When no more come for this time, the line is written. */
+    private static final Duration QUIET = Duration.ofSeconds(1);
+
+    /** Longest time until then, for children that come one by one. */
+    private static final Duration LONGEST = Duration.ofSeconds(10);
+
+    private static final int MOST_NAMED = 20;
+
+    private final LocalMember member;
+
+    private final Map<Origin, Arrived> arrived = new LinkedHashMap<>();
+
+    private Instant first = Instant.MIN;
+
+    private Instant last = Instant.MIN;
+
+    MigrationLogger(LocalMember member) {
+        this.member = member;
+    }
+
+    private record Origin(MemberId from, ProcessHubEvent.MoveReason reason) {
+
+        private String text(MemberId to) {
+            if (this.from.equals(to)) {
+                return "children run again on " + to;
+            }
+            return "children moved from " + this.from + switch (this.reason) {
+                case TAKEOVER -> ", which is gone,";
+                case DRAIN -> ", which leaves,";
+                case PLAN -> "";
+            } + " to " + to;
+        }
+
+    }
+
+    private static final class Arrived {
+
+        private final List<ChildKey> named = new ArrayList<>();
+
+        private int count;
+
+        private void add(ChildKey key) {
+            this.count++;
+            if (this.named.size() < MOST_NAMED) {
+                this.named.add(key);
+            }
+        }
+
+    }
+
+    void add(ProcessHubEvent.ChildMoved move) {
+        add(new Origin(move.from(), move.reason()), move.key());
+    }
+
+    /** A child that was stopped here runs here again. */
+    void again(ChildKey key) {
+        add(new Origin(this.member.self(), ProcessHubEvent.MoveReason.PLAN), key);
+    }
+
+    private void add(Origin origin, ChildKey key) {
+        this.last = this.member.now();
+        if (this.arrived.isEmpty()) {
+            this.first = this.last;
+            this.member.later(QUIET, this::look);
+        }
+        this.arrived.computeIfAbsent(origin, (_) -> new Arrived()).add(key);
+    }
+
+    private void look() {
+        Instant now = this.member.now();
+        Instant due = this.last.plus(QUIET);
+        if (now.isBefore(due) && now.isBefore(this.first.plus(LONGEST))) {
+            this.member.later(Duration.between(now, due), this::look);
+            return;
+        }
+        this.arrived.forEach((origin, children) -> this.member.note(origin.text(this.member.self()) + ": "
+                + children.count + " " + children.named + ((children.count > MOST_NAMED) ? " and more" : "")));
+        this.arrived.clear();
+    }
+
+}

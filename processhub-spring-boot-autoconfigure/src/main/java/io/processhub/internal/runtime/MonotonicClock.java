@@ -1,0 +1,37 @@
+package io.processhub.internal.runtime;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * A start time plus the time elapsed since this clock was created. Setting the system
+ * clock neither delays nor hastens anything.
+ */
+public final class MonotonicClock implements InstantSource {
+
+    private final Instant start;
+
+    private final long startNanos = System.nanoTime();
+
+    /** Create a clock that starts at the current wall-clock time. */
+    public MonotonicClock() {
+        this(Instant.now());
+    }
+
+    /** Create a clock that starts at the given time. */
+    public MonotonicClock(Instant start) {
+        this.start = start;
+    }
+
+    @Override
+    public Instant instant() {
+        return this.start.plusNanos(System.nanoTime() - this.startNanos);
+    }
+
+    /** What {@link System#nanoTime()} says at a time of this clock. */
+    public long nanosAt(Instant instant) {
+        return this.startNanos + Duration.between(this.start, instant).toNanos();
+    }
+
+}

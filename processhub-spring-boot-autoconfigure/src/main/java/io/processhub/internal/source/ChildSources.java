@@ -1,0 +1,126 @@
+package io.processhub.internal.source;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Hub;
+import io.processhub.Member;
+import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubOperations;
+import io.processhub.internal.event.HubListener;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sources of a hub: beans of the application, and its configuration. Each is asked by
+ * one member of the cluster, at an interval, when members have come or gone, and when
+ * somebody wants it. A member that takes over from another one begins at once, and needs
+ * to know nothing of what that one did.
+ */
+public final class ChildSources implements HubListener {
+
+    /** Name of the configuration as a source. */
+    public static final String CONFIGURATION = "processhub.children";
+
+    private final List<ChildSpec> configured;
+
+    private final Supplier<Map<String, ChildSource>> sources;
+
+    private final ChildTypes types;
+
+    private final SourceSettings settings;
+
+    private final HubListener events;
+
+    private volatile List<SourceLoop> loops = List.of();
+
+    /**
+     * Sources that nobody asks yet.
+     * @param configured children of the configuration
+     * @param sources finds the others by their names; they may need the hub themselves
+     * @param events hears of answers that are not believed
+     */
+    public ChildSources(List<ChildSpec> configured, Supplier<Map<String, ChildSource>> sources, ChildTypes types,
+            SourceSettings settings, HubListener events) {
+        this.configured = List.copyOf(configured);
+        this.sources = sources;
+        this.types = types;
+        this.settings = settings;
+        this.events = events;
+    }
+
+    /** Asks them while it is up to this member, until {@link #end()}. */
+    public void begin(Hub hub, ProcessHubOperations operations) {
+        PollerElection mandates = new PollerElection(hub);
+        List<SourceLoop> begun = new ArrayList<>();
+        if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
+            begun.add(new SourceLoop(CONFIGURATION, this.configured::stream,
+                    mandates.ofConfiguration(this.settings.stopUnlisted()), hub, operations, this.types,
+                    this.settings.believingAll(), this.events));
+        }
+        this.sources.get()
+            .forEach((name, source) -> begun.add(new SourceLoop(name, source, mandates.ofApplication(name), hub,
+                    operations, this.types, this.settings, this.events)));
+        this.loops = List.copyOf(begun);
+    }
+
+    /** Return the member that polls each source of the application, by source name. */
+    public static Map<String, Member> pollers(Hub hub) {
+        return new PollerElection(hub).pollers();
+    }
+
+    /**
+     * Poll a source soon and report the result, unless this member does not poll it.
+     * @param request identifies the request, which may be repeated
+     */
+    public void poll(String source, long request, PollListener listener) {
+        this.loops.stream()
+            .filter((loop) -> loop.name().equals(source))
+            .forEach((loop) -> loop.poll(request, listener));
+    }
+
+    /** Return the current problem of each source that has one, by source name. */
+    public Map<String, String> problems() {
+        Map<String, String> problems = new TreeMap<>();
+        this.loops.forEach((loop) -> loop.problem().ifPresent((problem) -> problems.put(loop.name(), problem)));
+        return problems;
+    }
+
+    /** Receives the result of a poll on the thread of the source. */
+    public interface PollListener {
+
+        /**
+         * Handle the end of a poll.
+         * @param changed children that the source has recently started, changed or
+         * stopped
+         * @param failure why the result was not applied; null if it was
+         */
+        void polled(List<ChildKey> changed, @Nullable String failure);
+
+    }
+
+    public void end() {
+        this.loops.forEach(SourceLoop::end);
+        this.loops = List.of();
+    }
+
+    @Override
+    public boolean wants(Class<? extends ProcessHubEvent> kind) {
+        return false;
+    }
+
+    @Override
+    public void accept(ProcessHubEvent event) {
+        if (event instanceof ProcessHubEvent.MemberJoined || event instanceof ProcessHubEvent.MemberLeft
+                || event instanceof ProcessHubEvent.QuorumRegained || event instanceof ProcessHubEvent.RefreshWanted) {
+            this.loops.forEach(SourceLoop::wake);
+        }
+    }
+
+}

@@ -1,0 +1,80 @@
+package io.processhub.internal.source;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+
+/**
+ * The children that a source no longer returns, and for how many polls in a row. Decides
+ * which of them may be stopped.
+ */
+final class MissingChildren {
+
+    /** Number of polls in a row that confirm a removal. */
+    static final int CONFIRMATIONS = 3;
+
+    /** In a set up to this size, a large share is no sign of a wrong result. */
+    private static final int SMALL_SET = 10;
+
+    /** Refreshes in quick succession must not confirm a table that is being reloaded. */
+    private static final Duration MIN_ABSENCE = Duration.ofSeconds(5);
+
+    private final SourceSettings settings;
+
+    private Map<ChildKey, Absence> absences = Map.of();
+
+    private record Absence(int polls, long sinceNanos) {
+    }
+
+    MissingChildren(SourceSettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Record the result of a poll, and return the children that may be stopped now.
+     * @param total how many children the source had before the poll
+     * @param late whether the result may be out of date
+     */
+    List<ChildKey> stoppable(List<ChildKey> missing, int total, boolean late, long nowNanos) {
+        Map<ChildKey, Absence> before = this.absences;
+        this.absences = new HashMap<>();
+        double share = this.settings.maxStoppedShare();
+        if (share == 0) {
+            return List.of();
+        }
+        if (!late && (total <= SMALL_SET || missing.size() <= share * total)) {
+            return missing;
+        }
+        for (ChildKey key : missing) {
+            Absence last = before.getOrDefault(key, new Absence(0, nowNanos));
+            this.absences.put(key, new Absence(last.polls() + 1, last.sinceNanos()));
+        }
+        return missing.stream().filter((key) -> {
+            Absence absence = this.absences.get(key);
+            return absence != null && nanosUntilConfirmed(absence, nowNanos) <= 0;
+        }).toList();
+    }
+
+    /** Return the time until the next poll: sooner if only time is missing to confirm. */
+    long nanosUntilNextPoll(long nowNanos) {
+        return this.absences.values()
+            .stream()
+            .mapToLong((absence) -> nanosUntilConfirmed(absence, nowNanos))
+            .filter((nanos) -> nanos > 0)
+            .reduce(this.settings.interval().toNanos(), Math::min);
+    }
+
+    /** Start counting again, because another member may poll in the meantime. */
+    void reset() {
+        this.absences = Map.of();
+    }
+
+    private long nanosUntilConfirmed(Absence absence, long nowNanos) {
+        long needed = Math.min(MIN_ABSENCE.toNanos(), this.settings.interval().toNanos());
+        return (absence.polls() < CONFIRMATIONS) ? Long.MAX_VALUE : needed - (nowNanos - absence.sinceNanos());
+    }
+
+}

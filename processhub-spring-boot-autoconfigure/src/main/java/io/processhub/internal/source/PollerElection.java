@@ -1,0 +1,96 @@
+package io.processhub.internal.source;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Hub;
+import io.processhub.Member;
+import io.processhub.MemberId;
+
+/** To whom it is up to ask a source: to one of the members that have it. */
+final class PollerElection {
+
+    private final Hub hub;
+
+    PollerElection(Hub hub) {
+        this.hub = hub;
+    }
+
+    private List<Member> staying() {
+        return this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
+    }
+
+    /** For a source of the application: up to the eldest member of its oldest version. */
+    PollPermission ofApplication(String source) {
+        return () -> {
+            Member poller = pollers().get(source);
+            return poller != null && poller.id().equals(this.hub.localMember().id());
+        };
+    }
+
+    /** Return the member that polls each source of the application. */
+    Map<String, Member> pollers() {
+        Map<String, Member> pollers = new TreeMap<>();
+        staying().stream()
+            .sorted(Comparator.comparingLong((member) -> member.application().since()))
+            .forEach((member) -> member.application().sources().forEach((name) -> pollers.putIfAbsent(name, member)));
+        return pollers;
+    }
+
+    /** Of several that are equal the eldest one. */
+    private boolean isFirst(List<Member> members, ToLongFunction<Member> rank) {
+        MemberId self = this.hub.localMember().id();
+        return members.stream()
+            .min(Comparator.comparingLong(rank))
+            .filter((member) -> member.id().equals(self))
+            .isPresent();
+    }
+
+    /**
+     * For the configuration: up to the eldest member of its newest version. What is
+     * missing was started with each member.
+     * @param stopUnlisted whether children end that nobody lists any more
+     */
+    PollPermission ofConfiguration(boolean stopUnlisted) {
+        return new PollPermission() {
+
+            @Override
+            public boolean isHeld() {
+                String name = PollerElection.this.hub.localMember().application().name();
+                return isFirst(staying().stream().filter((member) -> member.application().name().equals(name)).toList(),
+                        (member) -> -member.application().since());
+            }
+
+            @Override
+            public boolean starts() {
+                return false;
+            }
+
+            @Override
+            public boolean stops() {
+                return stopUnlisted
+                        && staying().stream().map((member) -> member.application().children()).distinct().count() == 1;
+            }
+
+            @Override
+            public boolean mayChange(ChildRecord row) {
+                return row.claims().stream().map(Claim::member).allMatch(PollerElection.this::hasOwnVersion);
+            }
+
+        };
+    }
+
+    private boolean hasOwnVersion(MemberId holder) {
+        String version = this.hub.localMember().application().version();
+        return this.hub.members()
+            .stream()
+            .filter((member) -> member.id().equals(holder))
+            .allMatch((member) -> member.application().version().equals(version));
+    }
+
+}

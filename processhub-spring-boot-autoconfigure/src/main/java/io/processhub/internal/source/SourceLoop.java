@@ -1,0 +1,397 @@
+package io.processhub.internal.source;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Hub;
+import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubException;
+import io.processhub.ProcessHubOperations;
+import io.processhub.StartOptions;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Asks one source again and again, while it is up to this member, and has happen what
+ * follows. On a virtual thread of its own: a source that keeps silent holds up no other.
+ */
+final class SourceLoop {
+
+    private static final Logger log = EscapingLogger.of(SourceLoop.class);
+
+    /** Most children in one call. */
+    private static final int BATCH = 1000;
+
+    /** Bounds what a blocked source accumulates. Senders repeat their requests. */
+    private static final int MAX_REQUESTS = 10_000;
+
+    /** Changes this recent may not have reached the member that waits for a refresh. */
+    private static final Duration RECENT = Duration.ofSeconds(30);
+
+    /** Bounds the response to a refresh. Older changes were published earlier. */
+    private static final int MAX_REPORTED = 1000;
+
+    private final String name;
+
+    private final ChildSource source;
+
+    private final PollPermission mandate;
+
+    private final Hub hub;
+
+    private final ProcessHubOperations operations;
+
+    private final ChildTypes types;
+
+    private final SourceSettings settings;
+
+    private final Consumer<ProcessHubEvent> events;
+
+    /** A permit for each wish to ask soon. */
+    private final Semaphore wishes = new Semaphore(1);
+
+    private final Thread thread;
+
+    /** Stopped so that they can start as another type; nobody else would do that. */
+    private final Set<ChildKey> retyped = new HashSet<>();
+
+    private final MissingChildren missing;
+
+    /** Refreshes that wait for the next poll, by the number of the request. */
+    private final Map<Long, ChildSources.PollListener> requests = new ConcurrentHashMap<>();
+
+    /** When children were last started, changed or stopped, oldest first. */
+    private final SequencedMap<ChildKey, Long> changedAt = new LinkedHashMap<>();
+
+    /** What was said last, so that it is not said again every time. */
+    private String reported = "";
+
+    private volatile @Nullable String problem;
+
+    private volatile boolean blocked;
+
+    private List<String> failures = List.of();
+
+    SourceLoop(String name, ChildSource source, PollPermission mandate, Hub hub, ProcessHubOperations operations,
+            ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events) {
+        this.name = name;
+        this.source = source;
+        this.mandate = mandate;
+        this.hub = hub;
+        this.operations = operations;
+        this.types = types;
+        this.settings = settings;
+        this.events = events;
+        this.missing = new MissingChildren(settings);
+        this.thread = Threads.virtual("processhub-source-" + name).start(this::run);
+    }
+
+    /**
+     * The result of a poll.
+     *
+     * @param finished false if a refresh has to wait for another poll
+     * @param failure why the result was not applied
+     */
+    private record Outcome(boolean finished, @Nullable String failure) {
+
+        static final Outcome APPLIED = new Outcome(true, null);
+
+        static final Outcome UNFINISHED = new Outcome(false, null);
+
+    }
+
+    /** Asks soon. Does not wait. */
+    void wake() {
+        this.wishes.release();
+    }
+
+    void end() {
+        this.thread.interrupt();
+    }
+
+    String name() {
+        return this.name;
+    }
+
+    /** Report the result of a poll that begins after this call. */
+    void poll(long request, ChildSources.PollListener listener) {
+        if (this.requests.size() < MAX_REQUESTS && this.requests.putIfAbsent(request, listener) == null) {
+            wake();
+        }
+    }
+
+    /** Return what currently keeps the result of the source from being applied. */
+    Optional<String> problem() {
+        return Optional.ofNullable(this.blocked ? "It has not returned for more than " + blockedAfter().toSeconds()
+                + " s, at " + Arrays.toString(this.thread.getStackTrace()) : this.problem);
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                boolean _ = this.wishes.tryAcquire(this.missing.nanosUntilNextPoll(System.nanoTime()),
+                        TimeUnit.NANOSECONDS);
+                this.wishes.drainPermits();
+                Map<Long, ChildSources.PollListener> waiting = Map.copyOf(this.requests);
+                if (isDue()) {
+                    respond(waiting, survive());
+                }
+                else {
+                    // The senders repeat their requests to the member that polls.
+                    this.requests.keySet().removeAll(waiting.keySet());
+                    this.missing.reset();
+                    resolved();
+                }
+            }
+        }
+        catch (InterruptedException ex) {
+            log.debug("source {} is asked no more", this.name);
+        }
+    }
+
+    private void respond(Map<Long, ChildSources.PollListener> waiting, Outcome outcome) {
+        long now = System.nanoTime();
+        this.changedAt.values().removeIf((at) -> now - at > RECENT.toNanos());
+        this.requests.keySet().removeAll(waiting.keySet());
+        if (outcome.finished() && !waiting.isEmpty()) {
+            List<ChildKey> changed = this.changedAt.reversed().keySet().stream().limit(MAX_REPORTED).toList();
+            waiting.values().forEach((listener) -> listener.polled(changed, outcome.failure()));
+        }
+    }
+
+    private boolean isDue() {
+        return this.hub.isAlive() && this.hub.quorum().held() && this.mandate.isHeld();
+    }
+
+    private Outcome survive() throws InterruptedException {
+        try {
+            return ask();
+        }
+        catch (ProcessHubException ex) {
+            log.debug("source {}: done again later", this.name, ex);
+            return Outcome.UNFINISHED;
+        }
+        catch (RuntimeException | Error ex) {
+            log.error("source {}: its children stay as they are", this.name, ex);
+            this.problem = "It failed: " + ex;
+            return new Outcome(true, ex.toString());
+        }
+    }
+
+    private Outcome ask() throws InterruptedException {
+        Map<ChildKey, ChildRecord> before = new HashMap<>();
+        this.hub.registry().withMetadata(ChildSource.METADATA, this.name).forEach((row) -> before.put(row.key(), row));
+        long begun = System.nanoTime();
+        SourceSnapshot answer;
+        try {
+            answer = readSource();
+        }
+        catch (InterruptedException ex) {
+            throw ex;
+        }
+        catch (Exception ex) {
+            if (!isDue()) {
+                return Outcome.UNFINISHED;
+            }
+            doubt(before.size(), before.size(), "it failed: " + ex, ex);
+            return new Outcome(true, ex.toString());
+        }
+        Duration taken = Duration.ofNanos(System.nanoTime() - begun);
+        return isDue() ? follow(before, answer, taken) : Outcome.UNFINISHED;
+    }
+
+    /** Read the source, and log its stack if it does not return in time. */
+    private SourceSnapshot readSource() throws Exception {
+        Thread reader = Thread.currentThread();
+        CountDownLatch returned = new CountDownLatch(1);
+        Thread watchdog = Threads.virtual("processhub-source-watchdog").start(() -> watch(reader, returned));
+        try {
+            return SourceSnapshot.of(this.name, this.source, this.types);
+        }
+        finally {
+            returned.countDown();
+            watchdog.join();
+        }
+    }
+
+    private void watch(Thread reader, CountDownLatch returned) {
+        try {
+            if (!returned.await(blockedAfter().toNanos(), TimeUnit.NANOSECONDS)) {
+                Throwable stack = new Throwable("Stack of thread " + reader.getName());
+                stack.setStackTrace(reader.getStackTrace());
+                this.blocked = true;
+                log.warn(
+                        "Source {} has not returned for {} s. Its children stay as they are until it returns; "
+                                + "other sources are not affected. Give its query a timeout.",
+                        this.name, blockedAfter().toSeconds(), stack);
+                returned.await();
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        this.blocked = false;
+    }
+
+    private Duration blockedAfter() {
+        return Duration.ofSeconds(Math.clamp(this.settings.interval().toSeconds(), 1, 30));
+    }
+
+    private Outcome follow(Map<ChildKey, ChildRecord> before, SourceSnapshot answer, Duration taken)
+            throws InterruptedException {
+        answer.follow(this.hub.registry()::find, this.types);
+        Difference difference = Difference.between(this.name, before, answer, this.hub.registry()::find, this.mandate);
+        List<ChildError> errors = new ArrayList<>(answer.errors());
+        errors.addAll(difference.foreign());
+        this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
+        this.retyped.addAll(difference.retyped());
+        List<ChildKey> gone = stoppable(difference.gone(), before.size(), taken);
+        int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
+        int changed = inBatches(difference.changed(), this.operations::updateAll, (result) -> {
+            errors.addAll(result.errors());
+            return result.updated().size();
+        });
+        List<ChildSpec> missing = difference.missing()
+            .stream()
+            .filter((spec) -> this.mandate.starts() || this.retyped.contains(spec.key()))
+            .toList();
+        StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
+        int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
+            errors.addAll(result.errors());
+            // from now on it is stopped for other reasons
+            this.retyped.removeAll(result.started().keySet());
+            result.errors()
+                .stream()
+                .filter(ChildError.AlreadyExists.class::isInstance)
+                .map(ChildError::key)
+                .forEach(this.retyped::remove);
+            return result.started().size();
+        });
+        if (started + changed + stopped > 0) {
+            log.info("source {}: {} children, {} started, {} changed, {} stopped", this.name, answer.specs().size(),
+                    started, changed, stopped);
+        }
+        report(errors);
+        Long now = System.nanoTime();
+        gone.forEach((key) -> this.changedAt.putLast(key, now));
+        difference.changed().forEach((spec) -> this.changedAt.putLast(spec.key(), now));
+        missing.forEach((spec) -> this.changedAt.putLast(spec.key(), now));
+        if (!difference.retyped().isEmpty()) {
+            wake();
+            return Outcome.UNFINISHED;
+        }
+        // A child with invalid arguments must not fail the refreshes of all others.
+        return errors.stream()
+            .filter((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum
+                    || error instanceof ChildError.NotStored)
+            .findFirst()
+            .map((error) -> (error instanceof ChildError.NotStored) ? new Outcome(true, error.message())
+                    : Outcome.UNFINISHED)
+            .orElse(Outcome.APPLIED);
+    }
+
+    /** What may be stopped of the children that are not named any more. */
+    private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
+        List<ChildKey> candidates = this.mandate.stops() ? gone : List.of();
+        boolean late = taken.compareTo(this.settings.interval()) > 0;
+        List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, System.nanoTime());
+        if (stoppable.size() == candidates.size()) {
+            resolved();
+        }
+        else {
+            String reason = late
+                    ? "its answer took " + taken.toSeconds()
+                            + " s, longer than processhub.sources.interval, and may be out of date"
+                    : "it names " + (all - gone.size()) + " of its " + all
+                            + " children now, and more are missing than processhub.sources.max-stopped-share allows";
+            String next = (this.settings.maxStoppedShare() == 0) ? "; stop them manually to confirm"
+                    : "; a child is stopped when it is missing from " + MissingChildren.CONFIRMATIONS
+                            + " polls in a row";
+            doubt(all, candidates.size() - stoppable.size(), reason + next, null);
+        }
+        return stoppable;
+    }
+
+    private void resolved() {
+        this.problem = null;
+        this.reported = "";
+    }
+
+    /** Told when it begins, and when it changes. */
+    private void doubt(int all, int missing, String reason, @Nullable Throwable failure) {
+        this.problem = (failure != null) ? "It failed: " + failure
+                : missing + " children are not stopped yet: " + reason;
+        String said = missing + ": " + ((failure != null) ? failure.getClass() : reason.replaceAll("\\d+", ""));
+        if (!said.equals(this.reported)) {
+            this.reported = said;
+            log.warn("source {}: no child is stopped, {}", this.name, reason, failure);
+            this.events.accept(new ProcessHubEvent.SourceDoubted(this.name, all, missing, reason));
+        }
+    }
+
+    private int stop(List<ChildKey> keys, List<ChildError> errors) throws InterruptedException {
+        return inBatches(keys.stream().map(ChildKey::value).toList(), this.operations::stopAll, (result) -> {
+            result.errors().stream().filter((error) -> !(error instanceof ChildError.NotFound)).forEach(errors::add);
+            return result.stopped().size();
+        });
+    }
+
+    private static <T, R> int inBatches(List<T> all, Function<Collection<T>, Future<R>> call,
+            Function<R, Integer> count) throws InterruptedException {
+        int done = 0;
+        for (int from = 0; from < all.size(); from += BATCH) {
+            done += count.apply(result(call.apply(all.subList(from, Math.min(all.size(), from + BATCH)))));
+        }
+        return done;
+    }
+
+    private static <R> R result(Future<R> answer) throws InterruptedException {
+        try {
+            return answer.get();
+        }
+        catch (ExecutionException ex) {
+            throw (ex.getCause() instanceof ProcessHubException reason) ? reason : new IllegalStateException(ex);
+        }
+    }
+
+    /** What was said of a child is not said again while it stays so. */
+    private void report(List<ChildError> errors) {
+        List<String> said = errors.stream()
+            .filter((error) -> !(error instanceof ChildError.AlreadyExists))
+            .map(ChildError::message)
+            .toList();
+        List<String> news = said.stream().filter((message) -> !this.failures.contains(message)).toList();
+        this.failures = said;
+        if (!news.isEmpty()) {
+            log.warn("source {}: {} children are not as they should be: {}", this.name, said.size(),
+                    String.join("; ", news.subList(0, Math.min(3, news.size()))));
+        }
+    }
+
+}

@@ -1,0 +1,32 @@
+package io.processhub.internal.source;
+
+import java.time.Duration;
+
+/**
+ * When sources are asked, and how much is believed.
+ *
+ * @param interval time between two polls; removals in a slower result need confirmation
+ * @param maxStoppedShare largest share of the children of a source that one poll may stop
+ * without confirmation, from 0 to 1
+ * @param stopUnlisted whether a child of the configuration ends when no member lists it
+ * any more
+ */
+public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted) {
+
+    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false);
+
+    public SourceSettings {
+        if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
+            throw new IllegalArgumentException("interval: " + interval + " (expected: more than 0, at most 365 days)");
+        }
+        if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
+            throw new IllegalArgumentException("max-stopped-share: " + maxStoppedShare + " (expected: 0 to 1)");
+        }
+    }
+
+    /** For a source whose answers are never wrong. */
+    SourceSettings believingAll() {
+        return new SourceSettings(this.interval, 1, this.stopUnlisted);
+    }
+
+}

@@ -1,0 +1,70 @@
+package io.processhub.internal.source;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.internal.type.ChildTypes;
+
+/**
+ * What a source has said.
+ *
+ * @param specs what should run, as it stands in the registry
+ * @param named keys of all children that it has named, of those that cannot run too
+ * @param errors what is wrong with the others
+ */
+record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<ChildError> errors) {
+
+    /**
+     * Asks a source.
+     * @throws Exception if it does not know
+     */
+    static SourceSnapshot of(String name, ChildSource source, ChildTypes types) throws Exception {
+        SourceSnapshot answer = new SourceSnapshot(new LinkedHashMap<>(), new LinkedHashSet<>(), new ArrayList<>());
+        try (Stream<ChildSpec> children = source.children()) {
+            children.forEach((spec) -> answer.add(spec.metadata(ChildSource.METADATA, name), types));
+        }
+        return answer;
+    }
+
+    /**
+     * Has arguments as they stand in the registry if they mean the same: no child is to
+     * be started anew because another member has written them.
+     */
+    void follow(Function<ChildKey, Optional<ChildRecord>> registry, ChildTypes types) {
+        this.specs.replaceAll((key, spec) -> registry.apply(key)
+            .map((row) -> row.spec().args())
+            .filter((known) -> known instanceof Json written && types.isSame(spec, written))
+            .map(spec::args)
+            .orElse(spec));
+    }
+
+    private void add(ChildSpec spec, ChildTypes types) {
+        if (!this.named.add(spec.key())) {
+            this.errors.add(new ChildError.Duplicate(spec.key()));
+            return;
+        }
+        try {
+            this.specs.put(spec.key(), spec.args(types.encode(spec)));
+        }
+        catch (ChildTypes.UnknownTypeException ex) {
+            this.errors.add(new ChildError.UnknownType(spec.key(), spec.type(), types.names()));
+        }
+        catch (ChildTypes.InvalidArgsException ex) {
+            this.errors.add(new ChildError.InvalidArgs(spec.key(), String.valueOf(ex.getMessage())));
+        }
+    }
+
+}

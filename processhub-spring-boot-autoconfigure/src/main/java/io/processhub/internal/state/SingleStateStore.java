@@ -1,0 +1,52 @@
+package io.processhub.internal.state;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of the only child there is, in memory, for tests. May be used from any
+ * thread.
+ */
+public final class SingleStateStore implements StateStore {
+
+    private @Nullable StoredState state;
+
+    /**
+     * Store of one child.
+     * @param state with which it begins; null if there is none
+     */
+    public SingleStateStore(@Nullable StoredState state) {
+        this.state = state;
+    }
+
+    /** The newest state; null if none was saved. */
+    public synchronized byte @Nullable [] bytes() {
+        return (this.state != null) ? this.state.bytes() : null;
+    }
+
+    @Override
+    public synchronized CompletionStage<StoredState> open(StateClaim claim) {
+        StoredState opened = StoredState.opened(this.state, claim.startId(), claim.epoch());
+        this.state = opened;
+        return CompletableFuture.completedFuture(opened);
+    }
+
+    @Override
+    public synchronized CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes) {
+        StoredState after = new StoredState(claim.startId(), claim.epoch(), version, bytes).over(this.state);
+        this.state = after;
+        return CompletableFuture.completedFuture(new Stamp(after.epoch(), after.version()));
+    }
+
+    @Override
+    public CompletionStage<?> forget(ChildKey key, long epoch) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+}

@@ -1,0 +1,94 @@
+package io.processhub.internal.type;
+
+import java.lang.reflect.Type;
+
+import io.processhub.Json;
+import io.processhub.internal.json.DeclaredTypes;
+import io.processhub.internal.json.ValueJson;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+import org.springframework.core.ResolvableType;
+
+/**
+ * Arguments of children as JSON and back, with messages for whoever wrote them.
+ *
+ * @param json how they travel
+ */
+public record ArgsJson(ValueJson json) {
+
+    /**
+     * Arguments as JSON, after they were read back once. What came as text or as a map
+     * must not have properties that the type lacks; in arguments of the type itself these
+     * are harmless, being what it computes.
+     * @param args an instance of the type, JSON, or anything that binds to the type
+     * @throws ChildTypes.InvalidArgsException if they do not fit, or are too large
+     */
+    public Json encode(@Nullable Object args, ResolvableType declared) {
+        Type type = DeclaredTypes.of(declared);
+        Class<?> raw = declared.resolve(Object.class);
+        if (args == null || Json.NULL.equals(args)) {
+            return encodeNothing(raw);
+        }
+        if (raw == Void.class) {
+            throw new ChildTypes.InvalidArgsException(ArgsError.shortened(args) + " (expected: none)");
+        }
+        boolean typed = raw.isInstance(args) && raw != Object.class;
+        String json = (args instanceof Json text) ? text.text() : write(args, typed ? type : Object.class);
+        Object bound = typed ? read(json, type) : readStrictly(json, type, !(args instanceof Json));
+        return typed ? sendable(json) : (bound == null) ? Json.NULL : sendable(write(bound, type));
+    }
+
+    private Json sendable(String args) {
+        try {
+            return new Json(this.json.sendable(args));
+        }
+        catch (JacksonException ex) {
+            throw new ChildTypes.InvalidArgsException(ex.getOriginalMessage());
+        }
+    }
+
+    private static Json encodeNothing(Class<?> type) {
+        if (type.isRecord()) {
+            throw new ChildTypes.InvalidArgsException("none (expected: " + ArgsError.expected(type) + ")");
+        }
+        return Json.NULL;
+    }
+
+    private String write(Object args, Type declared) {
+        try {
+            return this.json.write(args, declared);
+        }
+        catch (JacksonException ex) {
+            throw new ChildTypes.InvalidArgsException(ArgsError.ofObject(args, ex));
+        }
+    }
+
+    private @Nullable Object readStrictly(String json, Type type, boolean objects) {
+        try {
+            return this.json.readStrictly(json, type, objects);
+        }
+        catch (JacksonException ex) {
+            throw new ChildTypes.InvalidArgsException(ArgsError.of(json, type, ex));
+        }
+    }
+
+    private @Nullable Object read(String json, Type type) {
+        try {
+            return this.json.read(json, type);
+        }
+        catch (JacksonException ex) {
+            throw new ChildTypes.InvalidArgsException(ArgsError.of(json, type, ex));
+        }
+    }
+
+    /**
+     * Arguments from JSON that {@link #encode} wrote, perhaps on a member with a newer
+     * version of their type: what the type lacks is ignored.
+     * @throws ChildTypes.InvalidArgsException if they do not fit
+     */
+    public @Nullable Object decode(Json json, ResolvableType type) {
+        return read(json.text(), DeclaredTypes.of(type));
+    }
+
+}

@@ -1,0 +1,281 @@
+package io.processhub.internal.type;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.BaseStream;
+import java.util.stream.Collectors;
+
+import io.processhub.CallTimeout;
+import io.processhub.ChildCallException;
+import io.processhub.ChildKey;
+import io.processhub.HubNotRunningException;
+import io.processhub.internal.json.DeclaredTypes;
+import io.processhub.internal.json.ValueJson;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+
+/** A child as one of its interfaces: each method is a call to wherever it runs. */
+public final class ChildClient implements InvocationHandler {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Class<?> api;
+
+    private final ChildKey key;
+
+    private final Caller calls;
+
+    private final ValueJson json;
+
+    private final Map<Method, Target> targets;
+
+    private ChildClient(Class<?> api, ChildKey key, @Nullable Duration timeout, Caller calls, ValueJson json) {
+        this.json = json;
+        this.api = api;
+        this.key = key;
+        this.calls = calls;
+        this.targets = Arrays.stream(api.getMethods())
+            .filter((method) -> !method.isBridge() && Target.canReply(method))
+            .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method, timeout)));
+        if (this.targets.isEmpty()) {
+            // an interface may have such methods for others than callers of children
+            Arrays.stream(api.getMethods()).filter((method) -> !method.isDefault()).findFirst().ifPresent((method) -> {
+                throw new IllegalArgumentException(Target.refusal(method));
+            });
+        }
+    }
+
+    /**
+     * Makes a client.
+     * @param json how values of its calls travel
+     * @throws IllegalArgumentException if {@code api} is no interface, or a timeout no
+     * duration
+     */
+    public static <T> T of(Class<T> api, ChildKey key, @Nullable Duration timeout, Caller calls, ValueJson json) {
+        if (!api.isInterface()) {
+            throw new IllegalArgumentException("api: " + api.getName() + " (expected: an interface)");
+        }
+        return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api },
+                new ChildClient(api, key, timeout, calls, json)));
+    }
+
+    /** Makes calls. */
+    public interface Caller {
+
+        /** Calls a method of a child. */
+        public CompletableFuture<@Nullable Object> call(ChildKey key, Signature method, @Nullable Object[] args,
+                Duration timeout);
+
+    }
+
+    /**
+     * A method of a child as its callers know it.
+     *
+     * @param id see {@link ChildMethods#id}
+     * @param parameters as they are declared
+     * @param reply what the answer is read as
+     */
+    public record Signature(String id, Type[] parameters, Type reply) {
+    }
+
+    /** What a method is to the child. */
+    private record Target(Signature signature, boolean later, Duration timeout) {
+
+        static Target of(Class<?> api, Method method, @Nullable Duration timeout) {
+            ResolvableType owner = ResolvableType.forClass(api).as(method.getDeclaringClass());
+            return new Target(
+                    new Signature(ChildMethods.id(api, method), ChildMethods.parameters(method, owner),
+                            ChildMethods.reply(method, owner)),
+                    isLater(method) || ReactiveReturnAdapter.isKnown(method.getReturnType()),
+                    (timeout != null) ? timeout : timeout(api, method));
+        }
+
+        static String refusal(Method method) {
+            return "return type of " + method + " (expected: a value, void, CompletableFuture, CompletionStage or"
+                    + " Future, or a type of Reactor's if that is on the class path)";
+        }
+
+        /** Whether what it declares can be answered from far away. */
+        static boolean canReply(Method method) {
+            Class<?> type = method.getReturnType();
+            if (KotlinDetector.isSuspendingFunction(method)) {
+                return false;
+            }
+            return isLater(method) ? type.isAssignableFrom(CompletableFuture.class)
+                    : !isStream(type) || ReactiveReturnAdapter.isKnown(type);
+        }
+
+        /** What gives values one after the other, such as Reactor's types. */
+        private static boolean isStream(Class<?> type) {
+            return BaseStream.class.isAssignableFrom(type) || Flow.Publisher.class.isAssignableFrom(type)
+                    || DeclaredTypes.interfaces(type)
+                        .stream()
+                        .anyMatch((api) -> api.getName().equals("org.reactivestreams.Publisher"));
+        }
+
+        private static boolean isLater(Method method) {
+            return Future.class.isAssignableFrom(method.getReturnType())
+                    || CompletionStage.class == method.getReturnType();
+        }
+
+        private static Duration timeout(Class<?> api, Method method) {
+            CallTimeout own = method.getAnnotation(CallTimeout.class);
+            CallTimeout all = (own != null) ? own : api.getAnnotation(CallTimeout.class);
+            Duration timeout = (all == null) ? TIMEOUT : DurationStyle.detectAndParse(all.value());
+            if (!timeout.isPositive()) {
+                throw new IllegalArgumentException(
+                        "@CallTimeout of " + method + ": " + timeout + " (expected: more than 0)");
+            }
+            return timeout;
+        }
+
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        @Nullable Object[] args = (arguments != null) ? arguments : new Object[0];
+        if (method.getDeclaringClass() == Object.class) {
+            return ofObject(proxy, method, args);
+        }
+        Target target = this.targets.get(method);
+        if (target == null && !method.isDefault()) {
+            throw new UnsupportedOperationException(Target.refusal(method));
+        }
+        if (target == null) {
+            return ofItself(proxy, method, args);
+        }
+        if (!target.later()) {
+            return method.isDefault() ? ofDefault(proxy, method, args, target) : await(call(target, args));
+        }
+        return ReactiveReturnAdapter.isKnown(method.getReturnType())
+                ? ReactiveReturnAdapter.of(method.getReturnType(), () -> later(proxy, method, args, target))
+                : later(proxy, method, args, target);
+    }
+
+    private CompletableFuture<@Nullable Object> later(Object proxy, Method method, @Nullable Object[] args,
+            Target target) {
+        if (!method.isDefault()) {
+            return call(target, args);
+        }
+        if (!canTravel(args, target)) {
+            return ofInterface(proxy, method, args, target);
+        }
+        CompletableFuture<@Nullable Object> answer = call(target, args);
+        return answer.exceptionallyCompose(
+                (failure) -> isNotSupported(failure) ? ofInterface(proxy, method, args, target) : answer);
+    }
+
+    private CompletableFuture<@Nullable Object> call(Target target, @Nullable Object[] args) {
+        return this.calls.call(this.key, target.signature(), args, target.timeout());
+    }
+
+    /**
+     * Only the child knows whether its class does what the interface does by itself in
+     * another way. If not, it is done here, as is what takes something that cannot
+     * travel.
+     */
+    private @Nullable Object ofDefault(Object proxy, Method method, @Nullable Object[] args, Target target)
+            throws Throwable {
+        if (!canTravel(args, target)) {
+            return ofItself(proxy, method, args);
+        }
+        try {
+            return await(call(target, args));
+        }
+        catch (ChildCallException ex) {
+            if (isNotSupported(ex)) {
+                return ofItself(proxy, method, args);
+            }
+            throw ex;
+        }
+    }
+
+    /** Carries out a default method, also that of an interface that is not public. */
+    private static @Nullable Object ofItself(Object proxy, Method method, @Nullable Object[] args) throws Throwable {
+        Class<?> api = method.getDeclaringClass();
+        if (Modifier.isPublic(api.getModifiers())) {
+            // those of the JDK let nobody look into them
+            return InvocationHandler.invokeDefault(proxy, method, args);
+        }
+        return MethodHandles.privateLookupIn(api, MethodHandles.lookup())
+            .unreflectSpecial(method, api)
+            .bindTo(proxy)
+            .invokeWithArguments(args);
+    }
+
+    private boolean canTravel(@Nullable Object[] args, Target target) {
+        try {
+            this.json.writeAll(args, target.signature().parameters());
+            return true;
+        }
+        catch (JacksonException ex) {
+            return false;
+        }
+    }
+
+    private static boolean isNotSupported(Throwable failure) {
+        return failure instanceof ChildCallException call && call.reason() == ChildCallException.Reason.NOT_SUPPORTED
+                || failure instanceof CompletionException && failure.getCause() != null
+                        && isNotSupported(failure.getCause());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static CompletableFuture<@Nullable Object> ofInterface(Object proxy, Method method, @Nullable Object[] args,
+            Target target) {
+        try {
+            CompletionStage<?> answer = ReactiveReturnAdapter.future(ofItself(proxy, method, args), target.timeout());
+            return (answer != null) ? ((CompletionStage<@Nullable Object>) answer).toCompletableFuture()
+                    : CompletableFuture.completedFuture(null);
+        }
+        catch (Throwable ex) {
+            return CompletableFuture.failedFuture(ex);
+        }
+    }
+
+    private @Nullable Object ofObject(Object proxy, Method method, @Nullable Object[] args) {
+        return switch (method.getName()) {
+            case "equals" -> proxy == args[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            default -> this.api.getSimpleName() + " of child '" + this.key + "'";
+        };
+    }
+
+    /** The exception is made anew, so that it tells where the call came from. */
+    private static @Nullable Object await(CompletableFuture<@Nullable Object> answer) {
+        try {
+            return answer.get();
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for a child's answer", ex);
+        }
+        catch (ExecutionException ex) {
+            throw switch (ex.getCause()) {
+                case ChildCallException call ->
+                    new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown());
+                case HubNotRunningException closed -> closed;
+                case null, default -> new IllegalStateException(ex.getCause());
+            };
+        }
+    }
+
+}

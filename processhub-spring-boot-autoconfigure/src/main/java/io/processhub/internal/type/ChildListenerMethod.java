@@ -1,0 +1,126 @@
+package io.processhub.internal.type;
+
+import java.lang.reflect.Method;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ApplicationListenerMethodAdapter;
+import org.springframework.context.event.EventListenerFactory;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
+
+/**
+ * Adapters for the listener methods of a child. Spring matches the event, evaluates the
+ * condition and awaits the transaction on the publisher's thread; only the invocation
+ * goes through the mailboxes of the children.
+ */
+final class ChildListenerMethod {
+
+    private static final String TRANSACTIONAL = "org.springframework.transaction.event.TransactionalEventListener";
+
+    private static final ScopedValue<Object> TARGET = ScopedValue.newInstance();
+
+    private ChildListenerMethod() {
+    }
+
+    private static void invoke(Object bean, Method method, Supplier<@Nullable Object> invocation,
+            Consumer<Object> results) {
+        // Rejects a private method of a proxy, as Spring does for other beans.
+        AopUtils.selectInvocableMethod(method, bean.getClass());
+        ScopedValue.where(TARGET, bean).run(() -> {
+            Object result = invocation.get();
+            if (result != null) {
+                results.accept(result);
+            }
+        });
+    }
+
+    record Factory(ChildEventListeners.ChildBean child) implements EventListenerFactory {
+
+        @Override
+        public boolean supportsMethod(Method method) {
+            return true;
+        }
+
+        @Override
+        public ApplicationListener<?> createApplicationListener(String beanName, Class<?> type, Method method) {
+            return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                .isPresent(TRANSACTIONAL) ? Transactional.of(this.child, beanName, type, method)
+                        : new Plain(this.child, beanName, type, method);
+        }
+
+    }
+
+    private static final class Plain extends ApplicationListenerMethodAdapter {
+
+        private final ChildEventListeners.ChildBean child;
+
+        private final Class<?> type;
+
+        Plain(ChildEventListeners.ChildBean child, String beanName, Class<?> type, Method method) {
+            super(beanName, type, method);
+            this.child = child;
+            this.type = type;
+        }
+
+        @Override
+        public boolean supportsAsyncExecution() {
+            return false;
+        }
+
+        @Override
+        protected Object getTargetBean() {
+            return TARGET.get();
+        }
+
+        @Override
+        protected @Nullable Object doInvoke(@Nullable Object... args) {
+            this.child.deliver(this.type, getTargetMethod().getName(),
+                    (bean) -> invoke(bean, getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            return null;
+        }
+
+    }
+
+    /** Loaded only on demand, because spring-tx is optional. */
+    private static final class Transactional extends TransactionalApplicationListenerMethodAdapter {
+
+        private final ChildEventListeners.ChildBean child;
+
+        private final Class<?> type;
+
+        Transactional(ChildEventListeners.ChildBean child, String beanName, Class<?> type, Method method) {
+            super(beanName, type, method);
+            this.child = child;
+            this.type = type;
+        }
+
+        @Override
+        public boolean supportsAsyncExecution() {
+            return false;
+        }
+
+        @Override
+        protected Object getTargetBean() {
+            return TARGET.get();
+        }
+
+        @Override
+        protected @Nullable Object doInvoke(@Nullable Object... args) {
+            this.child.deliver(this.type, getTargetMethod().getName(),
+                    (bean) -> invoke(bean, getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            return null;
+        }
+
+        static ApplicationListener<?> of(ChildEventListeners.ChildBean child, String beanName, Class<?> type,
+                Method method) {
+            return new Transactional(child, beanName, type, method);
+        }
+
+    }
+
+}

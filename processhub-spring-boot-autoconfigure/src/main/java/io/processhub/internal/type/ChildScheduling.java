@@ -1,0 +1,98 @@
+package io.processhub.internal.type;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.processhub.ChildProcess;
+import io.processhub.HubProcess;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Hides children from Spring's scheduler, which would start their {@link Scheduled}
+ * methods as soon as the bean is built. Spring runs post-processors of this kind after
+ * all others, so this one comes directly before the scheduler's.
+ */
+public final class ChildScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, Ordered {
+
+    private final Map<Class<?>, Boolean> scheduled = new ConcurrentHashMap<>();
+
+    private @Nullable DefaultListableBeanFactory beans;
+
+    @Override
+    public void setBeanFactory(BeanFactory beans) {
+        this.beans = (DefaultListableBeanFactory) beans;
+    }
+
+    private DefaultListableBeanFactory beans() {
+        return Objects.requireNonNull(this.beans);
+    }
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE - 1;
+    }
+
+    @Override
+    public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
+    }
+
+    /**
+     * Returning null ends the chain, so the remaining processors are called from here.
+     */
+    @Override
+    public @Nullable Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof ChildProcess<?>) || !isScheduled(bean) || !beans().containsBeanDefinition(name)
+                || beans().findAnnotationOnBean(name, HubProcess.class, false) == null) {
+            return bean;
+        }
+        processors().dropWhile((processor) -> processor != this)
+            .skip(1)
+            .filter((processor) -> !(processor instanceof ScheduledAnnotationBeanPostProcessor))
+            .forEach((processor) -> processor.postProcessAfterInitialization(bean, name));
+        return null;
+    }
+
+    private Stream<BeanPostProcessor> processors() {
+        return beans().getBeanPostProcessors().stream();
+    }
+
+    private boolean isScheduled(Object bean) {
+        return this.scheduled.computeIfAbsent(AopProxyUtils.ultimateTargetClass(bean),
+                (type) -> Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                    .anyMatch((method) -> !AnnotatedElementUtils
+                        .getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class)
+                        .isEmpty()));
+    }
+
+    /**
+     * Return the schedule of a child; null if it has none or scheduling is not enabled.
+     */
+    @Nullable ChildSchedule schedule(Object bean, String name, ChildInbox inbox) {
+        if (!isScheduled(bean) || processors().noneMatch(ScheduledAnnotationBeanPostProcessor.class::isInstance)) {
+            return null;
+        }
+        // Without a scheduler, the processor only parses the annotations.
+        ScheduledAnnotationBeanPostProcessor parser = new ScheduledAnnotationBeanPostProcessor();
+        parser.setEmbeddedValueResolver(new EmbeddedValueResolver(beans()));
+        parser.postProcessAfterInitialization(bean, name);
+        return new ChildSchedule(parser, inbox);
+    }
+
+}

@@ -1,0 +1,62 @@
+package io.processhub.internal.type;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.List;
+
+import io.processhub.ChildProcess;
+import io.processhub.Handover;
+import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
+import io.processhub.internal.json.DeclaredTypes;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.beans.factory.aot.BeanRegistrationAotContribution;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.support.RegisteredBean;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Says for ahead-of-time processing what hubs reach by reflection of each child type:
+ * arguments, state and messages, which are JSON on their way, and the interfaces by which
+ * it can be called.
+ */
+final class ChildTypeHints implements BeanRegistrationAotProcessor {
+
+    private static final BindingReflectionHintsRegistrar JSON = new BindingReflectionHintsRegistrar();
+
+    @Override
+    public @Nullable BeanRegistrationAotContribution processAheadOfTime(RegisteredBean bean) {
+        boolean isChild = !bean.isInnerBean()
+                && bean.getBeanFactory().findAnnotationOnBean(bean.getBeanName(), HubProcess.class, false) != null;
+        return isChild ? (generation, code) -> add(bean.getBeanType(), generation.getRuntimeHints()) : null;
+    }
+
+    private static void add(ResolvableType type, RuntimeHints hints) {
+        List.of(ChildProcess.class, Handover.class, MessageReceiver.class)
+            .forEach((contract) -> addJson(hints, DeclaredTypes.of(type.as(contract).getGeneric(0))));
+        DeclaredTypes.interfaces(type.toClass())
+            .stream()
+            .filter(ChildMethods::isCallable)
+            .forEach((api) -> addApi(hints, api, type));
+    }
+
+    private static void addApi(RuntimeHints hints, Class<?> api, ResolvableType type) {
+        hints.proxies().registerJdkProxy(api);
+        hints.reflection().registerType(api, MemberCategory.INVOKE_PUBLIC_METHODS);
+        for (Method method : api.getMethods()) {
+            ResolvableType owner = type.as(method.getDeclaringClass());
+            addJson(hints, DeclaredTypes.of(method.getGenericReturnType(), owner));
+            Arrays.stream(ChildMethods.parameters(method, owner)).forEach((parameter) -> addJson(hints, parameter));
+        }
+    }
+
+    private static void addJson(RuntimeHints hints, Type type) {
+        JSON.registerReflectionHints(hints.reflection(), type);
+    }
+
+}

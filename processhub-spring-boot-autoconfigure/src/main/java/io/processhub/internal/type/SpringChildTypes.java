@@ -1,0 +1,376 @@
+package io.processhub.internal.type;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.ChildSpecCustomizer;
+import io.processhub.HubProcess;
+import io.processhub.Json;
+import io.processhub.StateSerializer;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.runtime.Suggestion;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import tools.jackson.databind.JacksonModule;
+
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The child types of a hub among the bean definitions of an application: all whose class
+ * or bean method carries {@link HubProcess}, unless that names another hub.
+ */
+public final class SpringChildTypes
+        implements ChildTypes, SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
+
+    private static final Logger log = EscapingLogger.of(SpringChildTypes.class);
+
+    /** Qualifier of the modules by which an application says how its values travel. */
+    private static final String JSON = "processhub";
+
+    /** What the bean that is being built may be given of its child. */
+    private static final ScopedValue<EarlyContext> BUILDING = ScopedValue.newInstance();
+
+    private final ConfigurableListableBeanFactory beans;
+
+    private final ObjectProvider<ChildSpecCustomizer> customizers;
+
+    private final ArgsJson args;
+
+    private final @Nullable ChildEventListeners listeners;
+
+    private final @Nullable ChildScheduling scheduling;
+
+    private final SortedMap<String, ChildType> types = new TreeMap<>();
+
+    private final Set<String> computing = new HashSet<>();
+
+    /**
+     * Finds the child types of a hub, also those in contexts above the one of the hub. No
+     * bean is created for it.
+     * @param hub name of the hub
+     * @param hubs names of all hubs of the application
+     * @param maxMessageSize most bytes of what children are given and answer, 1 to 1 GB
+     * @throws IllegalArgumentException if that is another number
+     * @throws HubStartException if one cannot be used, names an unknown hub, or has the
+     * name of another one
+     */
+    public SpringChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs, int maxMessageSize) {
+        this.beans = beans;
+        this.listeners = localBean(beans, ChildEventListeners.class);
+        this.scheduling = localBean(beans, ChildScheduling.class);
+        this.customizers = beans.getBeanProvider(ChildSpecCustomizer.class);
+        beans.registerResolvableDependency(ChildContext.class,
+                (ObjectFactory<ChildContext<?>>) SpringChildTypes::building);
+        this.args = new ArgsJson(
+                ValueJson.of(BeanFactoryAnnotationUtils.qualifiedBeansOfType(beans, JacksonModule.class, JSON).values())
+                    .withMaxSize(maxMessageSize));
+        annotated(beans, (name, annotation, type) -> {
+            if (isOf(hub, hubs, annotation, type)) {
+                add(ChildType.of(annotation.value(), name, type, beans));
+                if (annotation.computes()) {
+                    this.computing.add(annotation.value());
+                }
+            }
+        });
+        if (beans.getParentBeanFactory() instanceof ConfigurableListableBeanFactory parent && !hasHub(parent)) {
+            SpringChildTypes above = new SpringChildTypes(parent, hub, hubs, maxMessageSize);
+            above.types.forEach((name, type) -> {
+                if (this.types.putIfAbsent(name, type) == null && above.computing.contains(name)) {
+                    this.computing.add(name);
+                }
+            });
+        }
+    }
+
+    private static <T> @Nullable T localBean(ConfigurableListableBeanFactory beans, Class<T> type) {
+        return beans.getBeansOfType(type, false, false).values().stream().findFirst().orElse(null);
+    }
+
+    private static boolean hasHub(ConfigurableListableBeanFactory beans) {
+        return beans.getBeanNamesForType(SpringChildTypes.class, true, false).length > 0;
+    }
+
+    static void annotated(ConfigurableListableBeanFactory beans, Found found) {
+        for (String beanName : beans.getBeanDefinitionNames()) {
+            HubProcess annotation = beans.findAnnotationOnBean(beanName, HubProcess.class, false);
+            Class<?> type = beans.getType(beanName, false);
+            if (annotation != null && type != null && !beans.getBeanDefinition(beanName).isAbstract()) {
+                found.accept(beanName, annotation, type);
+            }
+        }
+    }
+
+    /** Takes a bean that carries the annotation. */
+    @FunctionalInterface
+    interface Found {
+
+        void accept(String beanName, HubProcess annotation, Class<?> type);
+
+    }
+
+    /**
+     * Tells of child types in a context below the one of the hub, which comes and goes
+     * while the hub runs: it cannot know them.
+     */
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
+                && context.getBeanFactory() != this.beans && !hasHub(context.getBeanFactory())) {
+            annotated(context.getBeanFactory(), (name, annotation, type) -> {
+                if (!this.types.containsKey(annotation.value())) {
+                    log.warn("no child of type '{}' can start: {} (bean '{}') is in a child context of the application"
+                            + " context that has the hub. Register it there, or let the child context have the hub",
+                            annotation.value(), type.getName(), name);
+                }
+            });
+        }
+    }
+
+    private static ChildContext<?> building() {
+        if (!BUILDING.isBound()) {
+            throw new NoSuchBeanDefinitionException(ChildContext.class, "only a child has one, when it is built");
+        }
+        return BUILDING.get();
+    }
+
+    /**
+     * Looks whether all is there that children need, as they are built much later.
+     * @throws org.springframework.beans.factory.UnsatisfiedDependencyException if not
+     */
+    @Override
+    public void afterSingletonsInstantiated() {
+        ScopedValue.where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null))
+            .run(() -> this.types.values()
+                .forEach((type) -> new ChildDependencies(type.beans()).require(type.beanName())));
+    }
+
+    private static boolean isOf(String hub, List<String> hubs, HubProcess annotation, Class<?> type) {
+        String wanted = annotation.hub();
+        if (!wanted.isEmpty() && !hubs.contains(wanted)) {
+            throw new HubStartException(
+                    "Child type '" + annotation.value() + "', " + type.getName() + ", is of hub '" + wanted
+                            + "', and there is no such hub (expected: one of " + hubs + ")"
+                            + Suggestion.didYouMean(wanted, hubs) + ".",
+                    "Name one of these hubs in its @HubProcess annotation, or none if it is for all; or add"
+                            + " processhub.hubs." + wanted + ", with enabled: false if it does not run here.");
+        }
+        return wanted.isEmpty() || wanted.equals(hub);
+    }
+
+    private void add(ChildType type) {
+        ChildType other = this.types.putIfAbsent(type.name(), type);
+        if (other != null) {
+            throw new HubStartException(
+                    "Two child types have the name '" + type.name() + "': " + other.description() + " and "
+                            + type.description() + ".",
+                    "Give one of them another name in its @HubProcess annotation"
+                            + " or, if it is one class, register it as a bean once.");
+        }
+    }
+
+    @Override
+    public List<String> names() {
+        return List.copyOf(this.types.keySet());
+    }
+
+    /**
+     * What arguments a type takes.
+     * @return {@link Void} if none
+     * @throws UnknownTypeException if there is no such type
+     */
+    public ResolvableType argsType(String type) {
+        return find(type).argsType();
+    }
+
+    private ChildType find(String name) {
+        ChildType type = this.types.get(name);
+        if (type == null) {
+            throw new UnknownTypeException("child type: " + name + " (expected: one of " + names()
+                    + Suggestion.didYouMean(name, names()) + ")");
+        }
+        return type;
+    }
+
+    @Override
+    public ValueJson json() {
+        return this.args.json();
+    }
+
+    /** Writes states as all other values. */
+    public StateSerializer stateSerializer() {
+        return new JsonStateSerializer(json());
+    }
+
+    @Override
+    public Json encode(ChildSpec spec) {
+        return this.args.encode(spec.args(), find(spec.type()).argsType());
+    }
+
+    /** Another JVM may write a set or a map in another order. */
+    @Override
+    public boolean isSame(ChildSpec spec, Json written) {
+        ResolvableType type = find(spec.type()).argsType();
+        try {
+            return written.equals(spec.args()) || spec.args() instanceof Json args
+                    && Objects.equals(this.args.decode(args, type), this.args.decode(written, type));
+        }
+        catch (InvalidArgsException ex) {
+            return false;
+        }
+    }
+
+    /**
+     * Asks the application's customizers in their order.
+     * @throws IllegalStateException if one answers another child
+     */
+    @Override
+    public ChildSpec customize(ChildSpec spec) {
+        // most applications have none, and the provider would make and sort a stream for
+        // each child
+        if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, ChildSpecCustomizer.class).length == 0) {
+            return spec;
+        }
+        ChildSpec altered = spec;
+        for (ChildSpecCustomizer customizer : this.customizers.orderedStream().toList()) {
+            altered = customizer.customize(altered);
+        }
+        if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
+            throw new IllegalStateException("a ChildSpecCustomizer made of child '" + spec.key() + "' of type '"
+                    + spec.type() + "' another one: '" + altered.key() + "' of type '" + altered.type()
+                    + "' (expected: the same)");
+        }
+        return altered;
+    }
+
+    @Override
+    public boolean hasState(String type) {
+        ChildType known = this.types.get(type);
+        return known == null || known.mayHaveState();
+    }
+
+    @Override
+    public boolean surelyHasState(String type) {
+        ChildType known = this.types.get(type);
+        return known != null && known.hasState();
+    }
+
+    @Override
+    public boolean computes(String type) {
+        return this.computing.contains(type);
+    }
+
+    @Override
+    public Instance create(ChildSpec spec) {
+        ChildType type = find(spec.type());
+        Json json = (spec.args() instanceof Json text) ? text : encode(spec);
+        Object args = this.args.decode(json, type.argsType());
+        EarlyContext context = new EarlyContext(spec, args);
+        Object bean = ScopedValue.where(BUILDING, context).call(() -> type.beans().getBean(type.beanName()));
+        return new BeanInstance(type, bean, context);
+    }
+
+    @Override
+    public Runnable subscribe(String type, ChildInbox inbox) {
+        ChildEventListeners.ChildBean child = subscriptions(this.types.get(type));
+        return (child != null) ? child.subscribe(inbox) : ChildTypes.super.subscribe(type, inbox);
+    }
+
+    private ChildEventListeners.@Nullable ChildBean subscriptions(@Nullable ChildType type) {
+        return (type != null && type.beans() == this.beans && this.listeners != null)
+                ? this.listeners.find(type.beanName()) : null;
+    }
+
+    private final class BeanInstance implements Instance {
+
+        private volatile @Nullable ChildSchedule schedule;
+
+        private final ChildType childType;
+
+        private final Object bean;
+
+        private final EarlyContext context;
+
+        BeanInstance(ChildType childType, Object bean, EarlyContext context) {
+            this.childType = childType;
+            this.bean = bean;
+            this.context = context;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public ChildProcess<@Nullable Object> process() {
+            return (ChildProcess<@Nullable Object>) this.bean;
+        }
+
+        @Override
+        public @Nullable Object args() {
+            return this.context.args();
+        }
+
+        @Override
+        public void begin(ChildContext<@Nullable Object> child) {
+            this.context.begin(child);
+        }
+
+        @Override
+        public ResolvableType type() {
+
+            ResolvableType actual = Instance.super.type();
+            return (this.childType.type() == actual.resolve()) ? this.childType.declared() : actual;
+        }
+
+        @Override
+        public void attach(ChildInbox inbox) {
+            ChildEventListeners.ChildBean child = subscriptions(this.childType);
+            ChildScheduling scheduler = SpringChildTypes.this.scheduling;
+            if (child != null && scheduler != null) {
+                child.inspect(ClassUtils.getUserClass(AopUtils.getTargetClass(this.bean)));
+                this.schedule = scheduler.schedule(this.bean, this.childType.beanName(), inbox);
+            }
+        }
+
+        @Override
+        public void activate() {
+            ChildSchedule ticks = this.schedule;
+            if (ticks != null) {
+                ticks.activate();
+            }
+        }
+
+        /** Callbacks are called on the bean itself: a proxy may not show them. */
+        @Override
+        public void destroy() {
+            ChildSchedule ticks = this.schedule;
+            if (ticks != null) {
+                ticks.close();
+            }
+            Object target = AopUtils.isAopProxy(this.bean) ? AopProxyUtils.getSingletonTarget(this.bean) : null;
+            this.childType.beans().destroyBean(this.childType.beanName(), (target != null) ? target : this.bean);
+        }
+
+    }
+
+}

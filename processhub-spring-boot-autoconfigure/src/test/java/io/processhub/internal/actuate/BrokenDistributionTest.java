@@ -1,0 +1,63 @@
+package io.processhub.internal.actuate;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.autoconfigure.TestCluster;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What operators see while the application's own distribution strategy throws. */
+class BrokenDistributionTest {
+
+    private static volatile boolean broken;
+
+    /** Chosen by its name. */
+    static class Moody implements DistributionStrategy {
+
+        private final ConsistentHashing hashing = new ConsistentHashing();
+
+        @Override
+        public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+            require();
+            return this.hashing.owners(specs, members, copies);
+        }
+
+        @Override
+        public Map<MemberId, Double> shares(List<Member> members) {
+            require();
+            return this.hashing.shares(members);
+        }
+
+        private static void require() {
+            if (broken) {
+                throw new IllegalStateException("no idea");
+            }
+        }
+
+    }
+
+    @Test
+    void childrenAndTheRingAreShownAndWhatIsWrongIsSaid() {
+        try (WebMember member = WebMember.startWith(Moody.class, new TestCluster(),
+                "processhub.distribution.strategy=brokenDistributionTest.Moody")) {
+            member.hub().start(ChildSpec.of("child", "idle", new WebMember.Idle.Args("s3cret", 1))).join().orThrow();
+            broken = true;
+            WebMember.Answer child = member.get("/processhub/default/child?id=child");
+            WebMember.Answer ring = member.get("/processhub/default/ring");
+            broken = false;
+            assertThat(child.body().path("why").asString()).contains("fails (java.lang.IllegalStateException: no idea)",
+                    "It is on " + member.id());
+            assertThat(ring.list("members")).hasSize(1);
+        }
+    }
+
+}

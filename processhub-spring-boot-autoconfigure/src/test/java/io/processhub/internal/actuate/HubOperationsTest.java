@@ -1,0 +1,270 @@
+package io.processhub.internal.actuate;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Scope;
+import io.processhub.internal.actuate.WebMember.Answer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.actuate.audit.AuditEvent;
+
+import static io.processhub.internal.actuate.OperatedCluster.HUB;
+import static io.processhub.internal.actuate.OperatedCluster.encoded;
+import static io.processhub.internal.actuate.OperatedCluster.stateOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** What operators do to three members with 10,000 children, over HTTP. */
+class HubOperationsTest {
+
+    @RegisterExtension
+    static final OperatedCluster CLUSTER = new OperatedCluster();
+
+    @Test
+    void nothingCanBeDoneUnlessAccessIsGiven() {
+        assertThat(CLUSTER.readOnly().post(HUB + "/stop", "{\"id\":\"c00000\"}").status()).isEqualTo(405);
+        assertThat(CLUSTER.readOnly().hub().find("c00000")).isPresent();
+    }
+
+    @Test
+    void aChildIsStoppedAndTheAuditKnowsWhoDidIt() {
+        CLUSTER.readOnly()
+            .hub()
+            .start(ChildSpec.of("victim", "idle", new WebMember.Idle.Args("t", 1)))
+            .join()
+            .orThrow();
+        await().until(() -> CLUSTER.writable().hub().find("victim").isPresent());
+        Answer stopped = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
+        assertThat(stopped.status()).as(stopped.text()).isEqualTo(200);
+        assertThat(stopped.list("stoppedOn")).hasSize(1);
+        await().until(() -> CLUSTER.readOnly().hub().find("victim").isEmpty());
+        Answer again = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
+        assertThat(again.status()).isEqualTo(404);
+        assertThat(again.detail()).isEqualTo("there is no child 'victim'");
+        List<AuditEvent> events = events("PROCESSHUB_STOP", "victim");
+        assertThat(events).hasSize(2);
+        assertThat(events.getFirst().getPrincipal()).isEqualTo("anonymous");
+        assertThat(events.getFirst().getData()).containsEntry("hub", "default").containsEntry("status", 200);
+        assertThat(events.getLast().getData()).containsEntry("status", 404)
+            .containsEntry("refused", "there is no child 'victim'");
+    }
+
+    @Test
+    void aParkedChildGetsAnotherTry() {
+        int before = restarts("parked");
+        Answer answer = CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"parked\"}");
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            assertThat(restarts("parked")).isEqualTo(before + 2);
+            assertThat(stateOf(CLUSTER.readOnly(), "parked")).isEqualTo(Claim.State.FAILED);
+        });
+        assertThat(CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"nobody\"}").status()).isEqualTo(404);
+        assertThat(events("PROCESSHUB_RESTART", "parked")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`',
+            textBlock = """
+                    400 | stop               | {}                 | id: not set (expected: the name of a child)
+                    400 | reset-cluster-size | {}                 | members: not set (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": "two"} | members: two (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, as many as are seen here
+                    400 | drain              | {"member": "x"}    | member: x (expected: boot id
+                    400 | stop               | {"ids": "a"}       | ids: no such parameter here (expected: id); did you mean 'id'?
+                    400 | start              | {"id": "a"}        | type: not set (expected: a child type)
+                    400 | start              | {"id": "a", "type": "idel"} | idel
+                    400 | start              | {"id": "a", "type": "idle", "args": "{"} | a
+                    409 | start              | {"id": "c00001", "type": "doomed"} | exists already
+                    400 | weight             | {}                 | weight: not set (expected: a number more than 0, at most 1000)
+                    400 | weight             | {"weight": 0}      | weight: 0.0 (expected: more than 0, at most 1000)
+                    404 | restrat            | {"id": "parked"}   | did you mean 'restart'?
+                    400 | move               | {"id": "c00001"}   | member: not set (expected: boot id
+                    404 | move               | {"id": "nobody", "member": "x"} | there is no child 'nobody'
+                    400 | move               | {"id": "c00001", "member": "x"} | member: x (expected: boot id
+                    """)
+    void whatCannotBeDoneIsSaid(int status, String operation, String body, String detail) {
+        Answer answer = CLUSTER.writable().post(HUB + "/" + operation, body);
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.detail()).contains(detail);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "{\"id\": ", "id=parked", "{'id': 'parked'}" })
+    void brokenJsonIsCalledThat(String body) {
+        Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.type()).startsWith("application/problem+json");
+        assertThat(answer.detail()).startsWith("body: no JSON that is understood here: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ["parked"]               | body: a list (expected: an object, such as {"id": "a"})
+            "parked"                 | body: a text (expected: an object
+            ""                       | body: an empty text (expected: an object
+            5                        | body: a number (expected: an object
+            true                     | body: true or false (expected: an object
+            ` `                      | body: nothing in it (expected: an object
+            null                     | id: not set (expected: the name of a child)
+            ``                       | id: not set (expected: the name of a child)
+            {"id": null}             | id: not set (expected: the name of a child)
+            {"id": {"name": "a"}}    | id: an object (expected: text in quotes)
+            {"id": ["parked"]}       | id: a list (expected: text in quotes)
+            """)
+    void jsonOfAnotherShapeIsToldInPlainWords(String body, String detail) {
+        Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.detail()).startsWith(detail).doesNotContain("java", "Json");
+    }
+
+    @Test
+    void aChildIsMovedByHandAndNotToWhereItIs() {
+        String holder = CLUSTER.readOnly().hub().find("c00001").orElseThrow().claims().getFirst().member().value();
+        String target = CLUSTER.members()
+            .stream()
+            .map(WebMember::id)
+            .filter((id) -> !id.equals(holder))
+            .findFirst()
+            .orElseThrow();
+        Answer moved = move("c00001", target);
+        assertThat(moved.status()).as(moved.text()).isEqualTo(200);
+        assertThat(moved.body().path("member").asString()).isEqualTo(target);
+        assertThat(CLUSTER.writable().hub().find("c00001").orElseThrow().claims().getFirst().member().value())
+            .isEqualTo(target);
+        await().untilAsserted(
+                () -> assertThat(CLUSTER.readOnly().get(HUB + "/child?id=c00001").body().path("why").asString())
+                    .contains("It is on " + target, "although it belongs to " + holder, "it was moved here by hand",
+                            "after a rebalance"));
+        Answer again = move("c00001", target);
+        assertThat(again.status()).isEqualTo(409);
+        assertThat(again.detail()).contains("it is on " + target + " already");
+        assertThat(events("PROCESSHUB_MOVE", "c00001")).hasSize(2)
+            .allSatisfy((event) -> assertThat(event.getData()).containsEntry("member", target));
+        assertThat(move("c00001", holder).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aChildIsStarted() {
+        Answer started = CLUSTER.writable()
+            .post(HUB + "/start",
+                    "{\"id\": \"by hand\", \"type\": \"idle\", \"args\": \"{\\\"token\\\": \\\"t\\\", \\\"count\\\": 1}\", \"tags\": \"x, y\"}");
+        assertThat(started.status()).as(started.text()).isEqualTo(200);
+        assertThat(started.list("startedOn")).hasSize(1);
+        assertThat(CLUSTER.writable().hub().find("by hand").orElseThrow().spec().tags()).containsExactly("x", "y");
+        assertThat(CLUSTER.writable().post(HUB + "/stop", "{\"id\": \"by hand\"}").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aCordonedMemberKeepsItsChildrenAndTakesNoOthersUntilItIsUncordoned() {
+        // the one that is named, and not the one that is asked
+        WebMember named = CLUSTER.members().get(1);
+        String body = "{\"member\": \"" + named.id() + "\"}";
+        int before = named.hub().children(Scope.LOCAL).size();
+        Answer answer = CLUSTER.writable().post(HUB + "/cordon", body);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
+        await().until(() -> status(named.id()).equals("CORDONED"));
+        List<String> late = IntStream.range(0, 30).mapToObj((i) -> "late" + i).toList();
+        CLUSTER.readOnly()
+            .hub()
+            .startAll(late.stream().map((id) -> ChildSpec.of(id, "idle", new WebMember.Idle.Args("t", 1))).toList())
+            .join()
+            .orThrow();
+        assertThat(named.hub().children(Scope.LOCAL)).hasSize(before);
+        String kept = named.hub().children(Scope.LOCAL).getFirst().key().value();
+        assertThat(CLUSTER.readOnly().get(HUB + "/child?id=" + encoded(kept)).body().path("why").asString())
+            .contains("because that member is cordoned");
+        assertThat(CLUSTER.readOnly().get(HUB + "/plan?join=10.1.1.1:5701").body().path("losses").has(named.id()))
+            .isFalse();
+        assertThat(CLUSTER.writable().post(HUB + "/uncordon", body).status()).isEqualTo(202);
+        await().until(() -> status(named.id()).equals("UP"));
+        await().until(() -> named.hub().children(Scope.LOCAL).size() > before);
+        CLUSTER.readOnly().hub().stopAll(late).join().orThrow();
+        assertThat(CLUSTER.writable().context().getBean(WebMember.Deeds.class).types()).contains("PROCESSHUB_CORDON",
+                "PROCESSHUB_UNCORDON");
+    }
+
+    @Test
+    void aMemberWithAnotherWeightHasAnotherShareOfTheChildren() {
+        // the one that is named, and not the one that is asked
+        WebMember named = CLUSTER.members().get(1);
+        int before = named.hub().children(Scope.LOCAL).size();
+        Answer answer = weight(0.5, named.id());
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
+        assertThat(answer.body().path("weight").asDouble()).isEqualTo(0.5);
+        await().until(() -> row(named.id()).path("weight").asDouble() == 0.5);
+        assertThat(row(CLUSTER.writable().id()).path("weight").asDouble()).isEqualTo(1);
+        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() < before * 3 / 4);
+        assertThat(weight(1, named.id()).status()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() == before);
+        assertThat(CLUSTER.writable().post(HUB + "/weight", "{\"weight\": 1}").body().path("member").asString())
+            .isEqualTo(CLUSTER.writable().id());
+        assertThat(CLUSTER.writable().context().getBean(WebMember.Deeds.class).types()).contains("PROCESSHUB_WEIGHT");
+    }
+
+    private static Answer weight(double weight, String member) {
+        return CLUSTER.writable().post(HUB + "/weight", "{\"weight\": " + weight + ", \"member\": \"" + member + "\"}");
+    }
+
+    private static JsonNode row(String member) {
+        return CLUSTER.readOnly()
+            .get(HUB + "/members")
+            .list("members")
+            .filter((row) -> row.path("id").asString().equals(member))
+            .findFirst()
+            .orElseThrow();
+    }
+
+    private static String status(String member) {
+        return row(member).path("status").asString();
+    }
+
+    @Test
+    void aRebalanceSendsChildrenBackThatWereMovedByHand() {
+        String holder = holder("c00003");
+        String target = CLUSTER.members()
+            .stream()
+            .map(WebMember::id)
+            .filter((id) -> !id.equals(holder))
+            .findAny()
+            .orElseThrow();
+        assertThat(move("c00003", target).status()).isEqualTo(200);
+        assertThat(CLUSTER.writable().post(HUB + "/rebalance", "{}").status()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(30)).until(() -> holder("c00003").equals(holder));
+    }
+
+    private static String holder(String id) {
+        return CLUSTER.writable().hub().find(id).orElseThrow().claims().getFirst().member().value();
+    }
+
+    private static Answer move(String id, String member) {
+        return CLUSTER.writable().post(HUB + "/move", "{\"id\": \"" + id + "\", \"member\": \"" + member + "\"}");
+    }
+
+    @Test
+    void theSizeOfTheClusterIsReset() {
+        assertThat(CLUSTER.writable().post(HUB + "/reset-cluster-size", "{\"members\": 3}").status()).isEqualTo(202);
+        assertThat(CLUSTER.writable().post(HUB + "/reset-cluster-size", "{\"members\": 9, \"force\": true}").status())
+            .isEqualTo(202);
+    }
+
+    private static int restarts(String id) {
+        return CLUSTER.readOnly().get(HUB + "/child?id=" + id).body().at("/replicas/0/restarts").asInt();
+    }
+
+    private static List<AuditEvent> events(String type, String id) {
+        return CLUSTER.writable().context().getBean(WebMember.Deeds.class).of(type, id);
+    }
+
+}

@@ -1,0 +1,287 @@
+package io.processhub.internal.actuate;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.FirewallingNodeContext;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import com.hazelcast.test.SplitBrainTestSupport;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.Handover;
+import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.autoconfigure.TestCluster;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.audit.AuditEvent;
+import org.springframework.boot.actuate.audit.listener.AbstractAuditListener;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/** An application with a hub and Actuator on a port of its own, called over HTTP. */
+public record WebMember(ConfigurableApplicationContext context, String base) implements AutoCloseable {
+
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    static WebMember start(TestCluster cluster, String... properties) {
+        return start(List.of(Application.class), cluster, properties);
+    }
+
+    /** Starts one whose connections to the others can be {@link #cut}. */
+    public static WebMember startCuttable(TestCluster cluster, String... properties) {
+        return start(List.of(Application.class, Cuttable.class), cluster, properties);
+    }
+
+    /** Starts one with beans of a test. */
+    static WebMember startWith(Class<?> beans, TestCluster cluster, String... properties) {
+        return start(List.of(Application.class, beans), cluster, properties);
+    }
+
+    private static WebMember start(List<Class<?>> sources, TestCluster cluster, String... properties) {
+        List<String> arguments = new ArrayList<>(List.of("server.port=0", "management.endpoints.web.exposure.include=*",
+                "management.endpoint.health.show-details=always", "processhub.restart.max-restarts=1",
+                "processhub.restart.within=10m", "processhub.restart.backoff.initial=1ms"));
+        arguments.addAll(List.of(cluster.properties(properties)));
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
+            .web(WebApplicationType.SERVLET)
+            .run(arguments.stream().map((line) -> "--" + line).toArray(String[]::new));
+        return new WebMember(context,
+                "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/actuator");
+    }
+
+    /** What was answered; a missing node if it is not JSON. */
+    record Answer(int status, String type, String text) {
+
+        JsonNode body() {
+            return this.type.contains("json") ? JSON.readTree(this.text) : JSON.missingNode();
+        }
+
+        String detail() {
+            return body().path("detail").asString("");
+        }
+
+        Stream<JsonNode> list(String name) {
+            return body().path(name).valueStream();
+        }
+
+    }
+
+    Answer get(String path) {
+        return send(HttpRequest.newBuilder(URI.create(this.base + path)).GET());
+    }
+
+    Answer post(String path, String json) {
+        return send(HttpRequest.newBuilder(URI.create(this.base + path))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(json)));
+    }
+
+    private static Answer send(HttpRequest.Builder request) {
+        try {
+            HttpResponse<String> response = CLIENT.send(request.timeout(Duration.ofSeconds(60)).build(),
+                    HttpResponse.BodyHandlers.ofString());
+            return new Answer(response.statusCode(), response.headers().firstValue("Content-Type").orElse(""),
+                    response.body());
+        }
+        catch (IOException ex) {
+            throw new IllegalStateException(ex);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    public ProcessHubTemplate hub() {
+        return this.context.getBean(ProcessHubTemplate.class);
+    }
+
+    public HazelcastInstance hazelcast() {
+        return this.context.getBean(Cuttable.MEMBER, HazelcastInstance.class);
+    }
+
+    /** Cuts the connections to another member, and lets nobody connect anew. */
+    public void cut(WebMember other) {
+        SplitBrainTestSupport.blockCommunicationBetween(hazelcast(), other.hazelcast());
+    }
+
+    public void mend(WebMember other) {
+        SplitBrainTestSupport.unblockCommunicationBetween(hazelcast(), other.hazelcast());
+    }
+
+    String id() {
+        return hub().localMember().id().value();
+    }
+
+    /** Its boot id as it stands in a URL. */
+    String encodedId() {
+        return id().replace("#", "%23");
+    }
+
+    @Override
+    public void close() {
+        this.context.close();
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import({ Idle.class, Keeper.class, Doomed.class, Stubborn.class, Deeds.class })
+    static class Application {
+
+    }
+
+    /** A Hazelcast member like the hub's own, over TCP, behind a firewall. */
+    @Configuration(proxyBeanMethods = false)
+    static class Cuttable {
+
+        static final String MEMBER = "cuttableMember";
+
+        @Bean
+        Config hazelcastConfig(Environment environment) {
+            return HazelcastConfigs.of(HazelcastSettings.DEFAULT
+                .withClusterName(environment.getRequiredProperty("processhub.cluster.name"))
+                .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), 10));
+        }
+
+        @Bean(name = MEMBER, destroyMethod = "shutdown")
+        HazelcastInstance cuttableMember(Config config) {
+            return HazelcastInstanceFactory.newHazelcastInstance(config, UUID.randomUUID().toString(),
+                    new FirewallingNodeContext());
+        }
+
+    }
+
+    /** What was audited. Boot's own store needs Spring Security. */
+    static class Deeds extends AbstractAuditListener {
+
+        private final ConcurrentLinkedQueue<AuditEvent> events = new ConcurrentLinkedQueue<>();
+
+        @Override
+        protected void onAuditEvent(AuditEvent event) {
+            this.events.add(event);
+        }
+
+        List<String> types() {
+            return this.events.stream().map(AuditEvent::getType).toList();
+        }
+
+        List<AuditEvent> of(String type, String id) {
+            return this.events.stream()
+                .filter((event) -> event.getType().equals(type) && id.equals(event.getData().get("id")))
+                .toList();
+        }
+
+    }
+
+    /** Sleeps until it is stopped. */
+    @HubProcess("idle")
+    public static class Idle implements ChildProcess<Idle.Args> {
+
+        public record Args(String token, int count) {
+
+            public Args {
+                Objects.requireNonNull(token);
+            }
+        }
+
+        @Override
+        public void run(ChildContext<Args> child) throws InterruptedException {
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+    /** Has a state, tells it, and keeps what it begins with. */
+    @HubProcess("keeper")
+    static class Keeper implements ChildProcess<Void>, Handover<String>, MessageReceiver<String> {
+
+        private volatile String state = "";
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.checkpoint(this.state);
+            child.sleep(Duration.ofDays(1));
+        }
+
+        @Override
+        public String exportState() {
+            return this.state;
+        }
+
+        @Override
+        public void importState(String state) {
+            this.state = state;
+        }
+
+        @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate")
+        public String receive(String message) {
+            this.state += message;
+            return this.state;
+        }
+
+    }
+
+    /** Fails. */
+    @HubProcess("doomed")
+    static class Doomed implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) {
+            throw new IllegalStateException("as it should");
+        }
+
+    }
+
+    /** Does not stop until it may. */
+    @HubProcess("stubborn")
+    static class Stubborn implements ChildProcess<Void> {
+
+        /** Ids of children that have begun. */
+        static final Set<String> RUNNING = ConcurrentHashMap.newKeySet();
+
+        /** Ids of children that may end. */
+        static final Set<String> MAY_END = ConcurrentHashMap.newKeySet();
+
+        @Override
+        public void run(ChildContext<Void> child) {
+            RUNNING.add(child.key().value());
+            while (!MAY_END.contains(child.key().value())) {
+                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                // it is stubborn
+                Thread.interrupted();
+            }
+        }
+
+    }
+
+}

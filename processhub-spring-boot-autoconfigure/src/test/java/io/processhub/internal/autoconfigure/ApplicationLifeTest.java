@@ -1,0 +1,250 @@
+package io.processhub.internal.autoconfigure;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
+import io.processhub.LongRun;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.Scope;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Children that need what an ordinary application starts late and closes early. */
+class ApplicationLifeTest {
+
+    private static final int CHILDREN = 60;
+
+    /** What children have thrown, on all members. */
+    private static final Queue<Throwable> FAILURES = new ConcurrentLinkedQueue<>();
+
+    @BeforeEach
+    void forget() {
+        FAILURES.clear();
+    }
+
+    private static String[] children() {
+        List<String> properties = new ArrayList<>();
+        for (int i = 0; i < CHILDREN; i++) {
+            properties.add("processhub.children[" + i + "].id=courier" + i);
+            properties.add("processhub.children[" + i + "].type=courier");
+            properties.add("processhub.children[" + i + "].restart=temporary");
+        }
+        return properties.toArray(String[]::new);
+    }
+
+    @Test
+    void childrenRunWhileAllTheirSurroundingsDo() {
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
+            TestMember first = cluster.members().getFirst();
+            cluster.leave(first);
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
+            assertThat(FAILURES).isEmpty();
+        }
+    }
+
+    @Test
+    void childrenGoElsewhereWhileTheirContextIsStopped() {
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
+            TestMember first = cluster.members().getFirst();
+            TestMember second = cluster.members().getLast();
+            first.context().stop();
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN).values().containsOnly(second);
+            first.context().start();
+            await().atMost(Applications.LONG).until(() -> !first.hub().children(Scope.LOCAL).isEmpty());
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
+            assertThat(FAILURES).isEmpty();
+        }
+    }
+
+    /** As Spring does with the contexts of tests while others are in use. */
+    @Test
+    void childrenWaitWhileTheirContextIsPaused() {
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(1)) {
+            cluster.hub().start(ChildSpec.of("by hand", Courier.class)).join().orThrow();
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN + 1);
+            ConfigurableApplicationContext context = cluster.members().getFirst().context();
+            context.pause();
+            assertThat(cluster.running("by hand")).isEmpty();
+            context.restart();
+            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN + 1);
+            assertThat(FAILURES).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void childrenMayUseWhatBelongsToAParentOfTheirContext(boolean parentCloses) {
+        try (ConfigurableApplicationContext parent = Applications.run(new SpringApplicationBuilder(Application.class),
+                "processhub.enabled=false");
+                ConfigurableApplicationContext context = Applications.run(
+                        new SpringApplicationBuilder(Couriers.class).parent(parent),
+                        new TestCluster().properties(children()))) {
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            await().atMost(Applications.LONG).until(() -> hub.children(Scope.LOCAL).size() == CHILDREN);
+            (parentCloses ? parent : context).close();
+            assertThat(FAILURES).isEmpty();
+        }
+    }
+
+    /** What is closed by hooks of their own closes beside everything else. */
+    @Test
+    void noChildIsLostWhenAJvmGetsASigterm(@TempDir Path directory) throws Exception {
+        Path log = directory.resolve("log");
+        try (Applications applications = new Applications()) {
+            Process other = TestJvm.start(Closing.class, List.of(), List.of(), log,
+                    Stream.of(applications.cluster.properties(children())).map((property) -> "--" + property).toList());
+            try {
+                await().atMost(Applications.LONG).untilAsserted(() -> assertThat(log).content().contains("60 started"));
+                ProcessHubTemplate hub = applications.start(Application.class).getBean(ProcessHubTemplate.class);
+                await().atMost(Applications.LONG).until(() -> !hub.children(Scope.LOCAL).isEmpty());
+                other.destroy();
+                assertThat(other.waitFor()).isEqualTo(128 + 15);
+                await().atMost(Applications.LONG)
+                    .untilAsserted(() -> assertThat(hub.children(Scope.LOCAL)).hasSize(CHILDREN));
+                assertThat(log).content().contains("leaves after").doesNotContain("before all its children", "failed");
+                assertThat(FAILURES).isEmpty();
+            }
+            finally {
+                other.destroyForcibly();
+            }
+        }
+    }
+
+    /** Something of it ends as soon as the JVM does. */
+    static class Closing extends Application {
+
+        public static void main(String[] args) {
+            Surroundings surroundings = new SpringApplicationBuilder(Closing.class).web(WebApplicationType.NONE)
+                .run(args)
+                .getBean(Surroundings.class);
+            Runtime.getRuntime().addShutdownHook(new Thread(surroundings::stop));
+        }
+
+    }
+
+    @HubProcess("courier")
+    static class Courier implements ChildProcess<Void> {
+
+        private final Surroundings surroundings;
+
+        private final ThreadPoolTaskScheduler scheduler;
+
+        Courier(Surroundings surroundings, ThreadPoolTaskScheduler scheduler) {
+            this.surroundings = surroundings;
+            this.scheduler = scheduler;
+        }
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            try {
+                while (child.isActive()) {
+                    this.scheduler.submit(this.surroundings::use).get();
+                    Thread.sleep(LongRun.size(30, 1));
+                }
+            }
+            catch (InterruptedException ex) {
+                throw ex;
+            }
+            catch (Exception ex) {
+                FAILURES.add(ex);
+                throw ex;
+            }
+        }
+
+    }
+
+    /** A client, a cache that a runner fills, and something that hears of the end. */
+    static class Surroundings implements SmartLifecycle {
+
+        private final AtomicBoolean connected = new AtomicBoolean();
+
+        private final AtomicBoolean filled = new AtomicBoolean();
+
+        void use() {
+            if (!this.connected.get() || !this.filled.get()) {
+                throw new IllegalStateException("connected: " + this.connected + ", filled: " + this.filled);
+            }
+        }
+
+        @Override
+        public void start() {
+            this.connected.set(true);
+        }
+
+        @Override
+        public void stop() {
+            this.connected.set(false);
+        }
+
+        @Override
+        public boolean isRunning() {
+            return this.connected.get();
+        }
+
+        @EventListener
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        void on(ContextClosedEvent event) {
+            this.filled.set(false);
+        }
+
+    }
+
+    @PlainApplication
+    @Import(Courier.class)
+    static class Couriers {
+
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import({ Courier.class, Surroundings.class })
+    static class Application {
+
+        @Bean
+        ThreadPoolTaskScheduler scheduler() {
+            return new ThreadPoolTaskScheduler();
+        }
+
+        @Bean
+        ApplicationRunner runner(Surroundings surroundings) {
+            return (arguments) -> surroundings.filled.set(true);
+        }
+
+    }
+
+}

@@ -1,0 +1,82 @@
+package io.processhub.internal.autoconfigure;
+
+import java.time.Duration;
+import java.util.UUID;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
+import io.processhub.coordination.HubSettings;
+import io.processhub.partition.DatabaseArbiter;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Applications that let their database have the casting vote. */
+class DatabaseArbitrationTest {
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class, HazelcastAutoConfiguration.class))
+        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))
+        .withPropertyValues("processhub.partition-tolerance.strategy=database",
+                "processhub.partition-tolerance.database.outage=30s");
+
+    /** A pool of one connection, which the application has taken. */
+    private static HikariDataSource exhausted() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        pool.setUsername("sa");
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
+    @Test
+    void theDatabaseNamesTheMemberAlsoWhenItsPoolIsExhausted() {
+        this.runner.withBean(HikariDataSource.class, DatabaseArbitrationTest::exhausted).run((context) -> {
+            assertThat(context.getBean(HubSettings.class).partitionTolerance())
+                .isEqualTo(new DatabaseArbiter(Duration.ofSeconds(30)));
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            HikariDataSource pool = context.getBean(HikariDataSource.class);
+            try (var _ = pool.getConnection()) {
+                await().until(() -> hub.quorum().held());
+            }
+            assertThat(new JdbcTemplate(pool).queryForObject("select voters from PROCESSHUB_RULING", String.class))
+                .contains(hub.localMember().id().value());
+        });
+    }
+
+    @Test
+    void aTableThatOnlyThePoolFindsIsReadThroughThePool() {
+        this.runner.withBean(HikariDataSource.class, () -> {
+            HikariDataSource pool = exhausted();
+            pool.setMaximumPoolSize(3);
+            pool.setJdbcUrl(pool.getJdbcUrl() + ";INIT=create schema if not exists hub");
+            pool.setSchema("HUB");
+            return pool;
+        }).run((context) -> await().until(() -> context.getBean(ProcessHubTemplate.class).quorum().held()));
+    }
+
+    @Test
+    void withoutADatabaseTheStartSaysWhatIsMissing() {
+        this.runner.run((context) -> assertThat(context).getFailure()
+            .rootCause()
+            .hasMessageContaining("lets a database have the casting vote, and there is no DataSource"));
+        this.runner.withClassLoader(new FilteredClassLoader(JdbcTemplate.class))
+            .run((context) -> assertThat(context).getFailure()
+                .rootCause()
+                .hasMessageContaining("Spring JDBC is not on the class path"));
+        this.runner.withBean(HikariDataSource.class, DatabaseArbitrationTest::exhausted)
+            .withPropertyValues("processhub.durability.initialize-schema=never")
+            .run((context) -> assertThat(context).getFailure()
+                .rootCause()
+                .hasMessageContaining("it has no table PROCESSHUB_RULING"));
+    }
+
+}

@@ -1,0 +1,119 @@
+package io.processhub.internal.autoconfigure;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.ChildSpec;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Members end while their pools have no connection to give. */
+@ExtendWith(OutputCaptureExtension.class)
+class DatabaseAwayAtTheEndTest {
+
+    private final String house = UUID.randomUUID().toString();
+
+    private final String url = "jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1";
+
+    @AutoClose
+    private final Applications applications = new Applications();
+
+    @Test
+    void theEndWaitsForItOnceAndSaysHowManyStatesAreNotWritten(CapturedOutput output) throws Exception {
+        ConfigurableApplicationContext application = start();
+        startFive(application);
+        List<Connection> taken = takeAll(application);
+        CompletableFuture.runAsync(application::close).get(25, TimeUnit.SECONDS);
+        assertThat(output).containsOnlyOnce(" 5 children are not in the database");
+        giveBack(taken);
+    }
+
+    @Test
+    void aMemberThatLeavesOthersBehindLeavesThemItsStatesToWrite(CapturedOutput output) throws Exception {
+        ConfigurableApplicationContext first = start();
+        ConfigurableApplicationContext second = start();
+        ProcessHubTemplate hub = second.getBean(ProcessHubTemplate.class);
+        await().atMost(Applications.LONG).until(() -> hub.members().size() == 2);
+        startFive(first);
+        List<Connection> taken = takeAll(first);
+        taken.addAll(takeAll(second));
+        CompletableFuture.runAsync(first::close).get(25, TimeUnit.SECONDS);
+        giveBack(taken);
+        await().atMost(Applications.LONG).until(() -> hub.members().size() == 1);
+        second.close();
+        assertThat(output).doesNotContain("are not in the database");
+        assertThat(inDatabase()).hasSize(5);
+    }
+
+    @Test
+    void membersThatEndTogetherWriteAll() throws Exception {
+        ConfigurableApplicationContext first = start();
+        ConfigurableApplicationContext second = start();
+        startFive(first);
+        CompletableFuture.allOf(CompletableFuture.runAsync(first::close), CompletableFuture.runAsync(second::close))
+            .get(60, TimeUnit.SECONDS);
+        assertThat(inDatabase()).hasSize(5);
+    }
+
+    private List<?> inDatabase() {
+        return new JdbcTemplate(new DriverManagerDataSource(this.url)).queryForList("select * from PROCESSHUB_STATE");
+    }
+
+    private ConfigurableApplicationContext start() {
+        return this.applications.start(Application.class, "test.database=" + this.url,
+                "processhub.durability.store=jdbc", "processhub.durability.checkpoint-delay=1h",
+                "processhub.durability.cluster-settle=1s");
+    }
+
+    /** Returns when each has kept a state. */
+    private void startFive(ConfigurableApplicationContext application) {
+        List<ChildSpec> specs = IntStream.range(0, 5)
+            .mapToObj((i) -> ChildSpec.of("t-" + i, Tenant.class, new Lodger.Args(this.house)))
+            .toList();
+        application.getBean(ProcessHubTemplate.class).startAll(specs).join().orThrow();
+        await().atMost(Applications.LONG)
+            .until(() -> specs.stream().allMatch((spec) -> Tenant.KEPT.containsKey(this.house + "/" + spec.key())));
+    }
+
+    private static List<Connection> takeAll(ConfigurableApplicationContext application) throws SQLException {
+        HikariDataSource pool = application.getBean(HikariDataSource.class);
+        List<Connection> taken = new ArrayList<>();
+        for (int i = 0; i < pool.getMaximumPoolSize(); i++) {
+            taken.add(pool.getConnection());
+        }
+        return taken;
+    }
+
+    private static void giveBack(List<Connection> taken) throws SQLException {
+        for (Connection connection : taken) {
+            connection.close();
+        }
+    }
+
+    @PlainApplication
+    @Import({ Tenant.class, Applications.Database.class })
+    static class Application {
+
+    }
+
+}

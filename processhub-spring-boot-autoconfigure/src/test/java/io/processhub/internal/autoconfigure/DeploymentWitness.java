@@ -1,0 +1,145 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Hears from children in other JVMs when they begin and end, on a port of loopback, and
+ * notes what should not be. They go on when they have been heard, so that nothing is
+ * heard in another order than it happened.
+ */
+final class DeploymentWitness implements AutoCloseable {
+
+    private final ServerSocket server;
+
+    private final Map<String, Work> running = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
+
+    private final Map<String, String> lastMember = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> moves = new ConcurrentHashMap<>();
+
+    private final Set<String> up = ConcurrentHashMap.newKeySet();
+
+    private final Queue<String> faults = new ConcurrentLinkedQueue<>();
+
+    /**
+     * A child at work.
+     *
+     * @param member name of the JVM
+     * @param version of the application there
+     * @param step its argument
+     */
+    record Work(String member, String version, int step) {
+    }
+
+    DeploymentWitness() throws IOException {
+        this.server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        Thread.ofVirtual().start(this::accept);
+    }
+
+    int port() {
+        return this.server.getLocalPort();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket socket = this.server.accept();
+                Thread.ofVirtual().start(() -> hear(socket));
+            }
+        }
+        catch (IOException ex) {
+            // the test is over
+        }
+    }
+
+    private void hear(Socket socket) {
+        try (socket;
+                BufferedReader lines = new BufferedReader(
+                        new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))) {
+            OutputStream answers = socket.getOutputStream();
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                hear(line.split(" "));
+                answers.write('\n');
+                answers.flush();
+            }
+        }
+        catch (IOException ex) {
+            // that JVM has ended
+        }
+    }
+
+    /** What, member, version, and of children: id, step, count. */
+    private synchronized void hear(String[] words) {
+        switch (words[0]) {
+            case "up" -> this.up.add(words[1]);
+            case "begin" ->
+                begins(words[3], new Work(words[1], words[2], Integer.parseInt(words[4])), Long.parseLong(words[5]));
+            case "end" -> {
+                this.running.remove(words[3]);
+                this.counts.put(words[3], Long.parseLong(words[5]));
+            }
+            default -> this.faults.add("cannot be understood: " + List.of(words));
+        }
+    }
+
+    private void begins(String id, Work work, long count) {
+        Work other = this.running.put(id, work);
+        if (other != null) {
+            this.faults.add(id + " runs twice: " + other + " and " + work);
+        }
+        Long before = this.counts.get(id);
+        if (before != null && before != count) {
+            this.faults.add(id + " had counted to " + before + ", and goes on from " + count);
+        }
+        String last = this.lastMember.put(id, work.member());
+        if (last != null && !last.equals(work.member())) {
+            this.moves.merge(id, 1, Integer::sum);
+        }
+    }
+
+    boolean isUp(String member) {
+        return this.up.contains(member);
+    }
+
+    Map<String, Work> running() {
+        return Map.copyOf(this.running);
+    }
+
+    /** A child that was stopped begins anew. */
+    void forget(String id) {
+        this.counts.remove(id);
+        this.lastMember.remove(id);
+    }
+
+    /** How often each child has moved since this was asked last. */
+    synchronized Map<String, Integer> takeMoves() {
+        Map<String, Integer> taken = Map.copyOf(this.moves);
+        this.moves.clear();
+        return taken;
+    }
+
+    List<String> faults() {
+        return List.copyOf(this.faults);
+    }
+
+    @Override
+    public void close() throws IOException {
+        this.server.close();
+    }
+
+}

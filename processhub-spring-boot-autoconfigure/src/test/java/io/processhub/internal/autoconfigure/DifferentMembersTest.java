@@ -1,0 +1,82 @@
+package io.processhub.internal.autoconfigure;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.Scope;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.annotation.Bean;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Members of one hub that do not have the same children, types and sources. */
+class DifferentMembersTest {
+
+    private static final int CHILDREN = 20;
+
+    @AutoClose
+    private final Applications members = new Applications();
+
+    @Test
+    void whoOnlyCallsChildrenIsGivenNoneAndKeepsNoSourceFromBeingAsked() {
+        this.members.start(Caller.class);
+        ProcessHubTemplate worker = this.members.start(Worker.class).getBean(ProcessHubTemplate.class);
+        await().atMost(Applications.LONG)
+            .untilAsserted(() -> assertThat(worker.children(Scope.LOCAL)).hasSize(CHILDREN)
+                .allMatch((row) -> row.active().filter((claim) -> claim.error() == null).isPresent()));
+    }
+
+    @Test
+    void aChildOfTheConfigurationGoesOnAsAnotherType() {
+        String id = "processhub.children[0].id=listed";
+        String type = "processhub.children[0].type=";
+        ProcessHubTemplate first = this.members.start(Worker.class, id, type + "reader")
+            .getBean(ProcessHubTemplate.class);
+        await().atMost(Applications.LONG).until(() -> first.find("listed").isPresent());
+        this.members.start(Worker.class, id, type + "writer");
+        await().atMost(Applications.LONG)
+            .until(() -> first.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
+    }
+
+    private static void idle(ChildContext<Void> child) throws InterruptedException {
+        child.sleep(Duration.ofDays(1));
+    }
+
+    @PlainApplication
+    static class Caller {
+
+    }
+
+    @PlainApplication
+    static class Worker {
+
+        @Bean
+        @HubProcess("reader")
+        ChildProcess<Void> reader() {
+            return DifferentMembersTest::idle;
+        }
+
+        @Bean
+        @HubProcess("writer")
+        ChildProcess<Void> writer() {
+            return DifferentMembersTest::idle;
+        }
+
+        @Bean
+        ChildSource readers() {
+            return () -> IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("reader-" + i, "reader", null));
+        }
+
+    }
+
+}

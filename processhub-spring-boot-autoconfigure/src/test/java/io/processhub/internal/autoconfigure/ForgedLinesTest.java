@@ -1,0 +1,102 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.Hook;
+import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
+import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubTemplate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
+
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** Users choose ids, tags and what children say when they fail. */
+@ExtendWith(OutputCaptureExtension.class)
+class ForgedLinesTest {
+
+    private static final String LIE = "\nFORGED\rFORGED\r\nFORGED";
+
+    private final Applications applications = new Applications();
+
+    private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+
+    @AfterEach
+    void close() {
+        this.applications.close();
+        this.logging.setLogLevel("io.processhub", null);
+    }
+
+    @Test
+    void noLineOfTheLogBeginsWithWhatAUserSays(CapturedOutput output) throws Exception {
+        ProcessHubTemplate hub = this.applications.start(Application.class).getBean(ProcessHubTemplate.class);
+        this.logging.setLogLevel("io.processhub", LogLevel.DEBUG);
+        ChildSpec spec = ChildSpec.of("liar" + LIE, Liar.class).tag("tag" + LIE).metadata("name" + LIE, "value" + LIE);
+        hub.start(spec).get(30, TimeUnit.SECONDS).orThrow();
+        assertThatThrownBy(() -> hub.ask("liar" + LIE, "fail", String.class).get(30, TimeUnit.SECONDS));
+        hub.tell("liar" + LIE, "end");
+        await().atMost(Applications.LONG)
+            .untilAsserted(() -> assertThat(output).contains("hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
+                    "failed in a call", "a line of its own", "no longer"));
+        hub.stop("liar" + LIE).get(30, TimeUnit.SECONDS);
+        this.applications.close();
+        assertThat(output.toString().lines()).noneMatch((line) -> line.startsWith("FORGED"));
+    }
+
+    @HubProcess("liar")
+    static class Liar implements ChildProcess<Void>, MessageReceiver<String> {
+
+        private volatile boolean ended;
+
+        @Override
+        public void run(ChildContext<Void> child) throws Exception {
+            LoggerFactory.getLogger(Liar.class).info("a line of its own");
+            while (!this.ended) {
+                Thread.sleep(10);
+            }
+            throw new IllegalStateException("no longer" + LIE);
+        }
+
+        @Override
+        public Object receive(String message) {
+            if (message.equals("end")) {
+                this.ended = true;
+                return "";
+            }
+            throw new IllegalArgumentException("not this" + LIE, new IllegalStateException("since" + LIE));
+        }
+
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import(Liar.class)
+    static class Application {
+
+        @Bean
+        Hook<ProcessHubEvent.ChildStarted> broken() {
+            return Hook.of("broken", ProcessHubEvent.ChildStarted.class, (event) -> {
+                throw new IllegalStateException("cannot hear of " + event.key());
+            });
+        }
+
+    }
+
+}

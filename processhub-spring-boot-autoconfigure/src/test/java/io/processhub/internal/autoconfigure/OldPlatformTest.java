@@ -1,0 +1,46 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+class OldPlatformTest {
+
+    @ParameterizedTest
+    @CsvSource({ "3.5.7, 25, needs Spring Boot 4.1 or later; this is Spring Boot 3.5.7.",
+            "4.0.0-RC1, 25, needs Spring Boot 4.1 or later; this is Spring Boot 4.0.0-RC1.",
+            "4.1.2, 21, needs Java 25 or later; this is Java 21." })
+    void whatIsTooOldIsNamed(String boot, int java, String sentence) {
+        assertThatExceptionOfType(OldPlatform.Refusal.class).isThrownBy(() -> OldPlatform.check(boot, java))
+            .withMessage("ProcessHub " + sentence)
+            .satisfies((refusal) -> assertThat(
+                    Objects.requireNonNull(new OldPlatform.Analyzer().analyze(refusal)).getDescription())
+                .isEqualTo(refusal.getMessage()));
+    }
+
+    @Test
+    void whatIsNewerIsFine() {
+        assertThatNoException().isThrownBy(() -> OldPlatform.check("4.1.0", 25));
+        assertThatNoException().isThrownBy(() -> OldPlatform.check("5.0.0-M1", 26));
+    }
+
+    /** As old as the JVMs on which Spring Boot 3 and 4 run. */
+    @ParameterizedTest
+    @ValueSource(strings = { "OldPlatform", "OldPlatform$Refusal", "OldPlatform$Analyzer" })
+    void anOldJvmCanReadIt(String name) throws IOException {
+        try (InputStream bytes = Objects.requireNonNull(getClass().getResourceAsStream(name + ".class"))) {
+            assertThat(new DataInputStream(bytes).readLong() & 0xffff).isEqualTo(61);
+        }
+    }
+
+}

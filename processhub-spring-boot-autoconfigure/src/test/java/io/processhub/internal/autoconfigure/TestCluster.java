@@ -1,0 +1,43 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+
+import io.processhub.test.FreePorts;
+
+/** Settings of a cluster that nobody else joins: it has a name and ports of its own. */
+public final class TestCluster {
+
+    private static final int PORTS = 10;
+
+    private final String name = "test-" + UUID.randomUUID();
+
+    private final int port = FreePorts.first(PORTS);
+
+    int port() {
+        return this.port;
+    }
+
+    String name() {
+        return this.name;
+    }
+
+    /** Properties of an application in this cluster, and others. */
+    public String[] properties(String... more) {
+        List<String> properties = new ArrayList<>(
+                List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
+                        "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port));
+        properties.addAll(Arrays.asList(more));
+        return properties.toArray(String[]::new);
+    }
+
+    static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"));
+    }
+
+}

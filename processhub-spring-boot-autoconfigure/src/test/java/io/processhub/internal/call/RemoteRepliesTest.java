@@ -1,0 +1,66 @@
+package io.processhub.internal.call;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.child.CallResult;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.CallMessage;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** When a member that calls is told that its calls have arrived. */
+class RemoteRepliesTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final CallMessage RECEIPT = new CallMessage.Taken(KEY, 7);
+
+    private static final CallMessage ANSWER = new CallMessage.Answered(KEY, 1, "\"done\"", null);
+
+    private final List<CallMessage> sent = new ArrayList<>();
+
+    private final Queue<RemoteReplies> owing = new ArrayDeque<>();
+
+    private final RemoteReplies replies = new RemoteReplies(this.sent::add, this.owing, ValueJson.PLAIN);
+
+    private void answer() {
+        this.replies.answered(KEY, 1, new CallResult.Written("\"done\""));
+    }
+
+    @Test
+    void anAnswerIsTheReceipt() {
+        this.replies.taken(KEY, 7, true);
+        answer();
+        this.owing.forEach(RemoteReplies::acknowledge);
+        assertThat(this.sent).containsExactly(ANSWER);
+    }
+
+    @Test
+    void anAnswerMayComeBeforeTheCallsAreKnownToBeTaken() {
+        answer();
+        this.replies.taken(KEY, 7, true);
+        assertThat(this.owing).isEmpty();
+        assertThat(this.sent).containsExactly(ANSWER);
+    }
+
+    @Test
+    void whoeverWaitsForTheAnswerIsGivenOneReceipt() {
+        this.replies.taken(KEY, 7, true);
+        assertThat(this.sent).isEmpty();
+        this.owing.forEach(RemoteReplies::acknowledge);
+        this.owing.forEach(RemoteReplies::acknowledge);
+        assertThat(this.sent).containsExactly(RECEIPT);
+    }
+
+    @Test
+    void moreCallsMayComeAtOnceToAChildThatTakesManyAtATime() {
+        this.replies.taken(KEY, 7, false);
+        assertThat(this.sent).containsExactly(RECEIPT);
+    }
+
+}

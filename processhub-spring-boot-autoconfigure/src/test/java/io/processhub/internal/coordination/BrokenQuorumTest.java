@@ -1,0 +1,123 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.processhub.ChildError;
+import io.processhub.ChildSpec;
+import io.processhub.Member;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.RestartPolicy;
+import io.processhub.StartResult;
+import io.processhub.coordination.HubSettings;
+import io.processhub.coordination.LeaseSettings;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.migration.ColdSwap;
+import io.processhub.redundancy.Singularity;
+import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A member alone, whose strategy for quorums throws once it has one. */
+class BrokenQuorumTest {
+
+    private static final Member SELF = OneMember.A;
+
+    private final Moody strategy = new Moody();
+
+    private final HubCoordinator coordinator = new HubCoordinator(
+            new HubSettings("hub", new ConsistentHashing(), new Singularity(), new ColdSwap(), new PubSub(),
+                    this.strategy, LeaseSettings.DEFAULT, RestartPolicy.DEFAULT),
+            SELF, new RegistryView(), (kind) -> true, 0);
+
+    private final List<CoordinatorInput> coming = new ArrayList<>();
+
+    private final List<Effect> reports = new ArrayList<>();
+
+    private final List<StartResult> answers = new ArrayList<>();
+
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+    private static final class Moody implements PartitionToleranceStrategy {
+
+        private boolean broken;
+
+        @Override
+        public int quorum(int members) {
+            require();
+            return members / 2 + 1;
+        }
+
+        @Override
+        public Optional<Duration> memory() {
+            require();
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean startupConfirm() {
+            require();
+            return false;
+        }
+
+        private void require() {
+            if (this.broken) {
+                throw new IllegalStateException("no idea");
+            }
+        }
+
+    }
+
+    /** Time passes, and what the member sends to itself arrives. */
+    private void pass(Duration time) {
+        Instant end = this.now.plus(time);
+        while (this.now.isBefore(end)) {
+            this.now = this.now.plusMillis(50);
+            this.coming.add(new CoordinatorInput.Tick());
+            List<Effect> effects = this.coordinator.on(List.copyOf(this.coming), this.now);
+            this.coming.clear();
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.Send send && send.node().equals(SELF.node())) {
+                    this.coming.add(new CoordinatorInput.Received(send.message()));
+                }
+                else if (effect instanceof Effect.Report) {
+                    this.reports.add(effect);
+                }
+                else if (effect instanceof Effect.CompleteStart start) {
+                    this.answers.add(start.result());
+                }
+            }
+        }
+    }
+
+    @Test
+    void aStartBeforeTheFirstQuorumIsAnsweredThoughTheStrategyThrows() {
+        ChildSpec child = OneMember.spec(0);
+        this.strategy.broken = true;
+        this.coming.add(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(2)));
+        pass(Duration.ofSeconds(3));
+        assertThat(this.reports).isNotEmpty();
+        assertThat(this.answers).singleElement()
+            .satisfies((answer) -> assertThat(answer.errors()).singleElement().isInstanceOf(ChildError.NoQuorum.class));
+    }
+
+    @Test
+    void aStrategyThatThrowsIsReportedAndTheLeaseIsRenewedAllTheSame() {
+        this.coming.add(new CoordinatorInput.NodesChanged(SELF.node(), List.of(SELF.node())));
+        pass(Duration.ofSeconds(10));
+        assertThat(this.coordinator.quorum().held()).isTrue();
+        assertThat(this.reports).isEmpty();
+        this.strategy.broken = true;
+        pass(Duration.ofSeconds(10));
+        assertThat(this.reports).isNotEmpty();
+        assertThat(this.coordinator.quorum().held()).isTrue();
+    }
+
+}

@@ -1,0 +1,137 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+import io.processhub.ChildError;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.UpdateResult;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.migration.HotSwap;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What becomes of a child whose spec is changed while it runs. */
+class ChangedSpecTest {
+
+    private static final ChildSpec CHILD = OneMember.spec(0);
+
+    private static final ChildSpec RENAMED = CHILD.tag("new").metadata("owner", "somebody");
+
+    private static final ChildSpec CHANGED = CHILD.args(new Json("1"));
+
+    private static UpdateResult change(OneMember one, ChildSpec... specs) {
+        one.hear(new CoordinatorInput.Update(5, List.of(specs), List.of(), Duration.ofSeconds(10)));
+        one.answerMap();
+        return one.take(Effect.CompleteUpdate.class).getFirst().result();
+    }
+
+    private static ChildRecord changed(ChildSpec spec, long revision, ChildRecord row) {
+        return Objects.requireNonNull(new RegistryCommand.ChangeSpec(spec, revision).apply(row));
+    }
+
+    @Test
+    void otherTagsNeedNoRestart() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        assertThat(change(one, RENAMED).updated()).containsExactly(CHILD.key());
+        assertThat(one.inMap(CHILD).spec()).isEqualTo(RENAMED);
+        assertThat(one.all()).noneMatch((effect) -> effect instanceof Effect.StopChild
+                || effect instanceof Effect.StartChild || effect instanceof Effect.FreezeChild);
+    }
+
+    @Test
+    void otherArgumentsTakeOneRestart() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        change(one, CHANGED);
+        assertThat(one.endStopped()).hasSize(1);
+        List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
+        assertThat(starts).singleElement().satisfies((start) -> {
+            assertThat(start.spec()).isEqualTo(CHANGED);
+            assertThat(start.claim().incarnation()).isEqualTo(2);
+        });
+        one.answerMap();
+        one.tickAfter(Duration.ofSeconds(30));
+        assertThat(one.endStopped()).isEmpty();
+    }
+
+    @Test
+    void aChildHandsItsStateToItselfOrEndsIfItCannot() {
+        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 20);
+        ChildSpec changed = OneMember.ownedBy(OneMember.A, 20, OneMember.A, OneMember.B).getFirst().args(new Json("1"));
+        change(one, changed);
+        Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
+        assertThat(freeze.handover()).isTrue();
+        assertThat(freeze.forced()).isTrue();
+        one.hear(new CoordinatorInput.MoveRefused(freeze.key(), freeze.epoch(), freeze.incarnation(), false,
+                "it is too large"));
+        assertThat(one.endStopped()).hasSize(1);
+        assertThat(one.take(Effect.StartChild.class)).singleElement()
+            .satisfies((start) -> assertThat(start.spec()).isEqualTo(changed));
+    }
+
+    @Test
+    void aParkedChildGetsAnotherTry() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        for (int start = 1; start <= 3; start++) {
+            one.fails(CHILD, 10, start);
+            one.answerMap();
+            one.tickAfter(Duration.ofSeconds(1));
+        }
+        one.answerMap();
+        one.all();
+        change(one, CHANGED);
+        assertThat(one.take(Effect.StartChild.class)).singleElement()
+            .satisfies((start) -> assertThat(start.spec()).isEqualTo(CHANGED));
+    }
+
+    @Test
+    void whatDoesNotExistOrHasAnotherTypeIsNotChanged() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        assertThat(change(one, OneMember.spec(1)).errors())
+            .containsExactly(new ChildError.NotFound(OneMember.spec(1).key()));
+        assertThat(change(one, ChildSpec.of(CHILD.key().value(), "other", Json.NULL)).errors()).singleElement()
+            .satisfies((error) -> assertThat(error.message()).contains("its type is worker"));
+        assertThat(one.inMap(CHILD).spec()).isEqualTo(CHILD);
+    }
+
+    @Test
+    void whoeverIsOutdoneByAFasterClockTriesAgain() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        long ahead = one.now().plusSeconds(100).toEpochMilli();
+        one.inMap(changed(RENAMED, ahead, one.inMap(CHILD)));
+        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        one.answerMap();
+        assertThat(one.take(Effect.CompleteUpdate.class)).isEmpty();
+        one.answerMap();
+        assertThat(one.take(Effect.CompleteUpdate.class)).hasSize(1);
+        assertThat(one.inMap(CHILD).spec()).isEqualTo(CHANGED);
+        assertThat(one.inMap(CHILD).revision()).isGreaterThan(ahead);
+    }
+
+    @Test
+    void aChangeThatComesLateDoesNotUndoTheNextOne() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        RegistryCommand late = one.take(Effect.CallMap.class).getFirst().commands().getFirst();
+        ChildRecord changed = changed(CHANGED, one.now().toEpochMilli() + 1, one.inMap(CHILD));
+        ChildRecord next = changed(RENAMED, one.now().toEpochMilli() + 2, changed);
+        assertThat(late.apply(next)).isSameAs(next);
+    }
+
+    @Test
+    void anAnswerThatIsLostIsAwaitedNoLongerThanWanted() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        one.hear(new CoordinatorInput.MapFailed(one.take(Effect.CallMap.class).getFirst().call(), "no answer"));
+        one.tickAfter(Duration.ofSeconds(10));
+        assertThat(one.take(Effect.CompleteUpdate.class).getFirst().result().errors()).singleElement()
+            .isInstanceOf(ChildError.TimedOut.class);
+    }
+
+}

@@ -1,0 +1,41 @@
+package io.processhub.internal.coordination;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Children that have found that they may not act, where nobody else has the child. */
+class FencedChildTest {
+
+    private static final ChildKey KEY = OneMember.spec(0).key();
+
+    private final OneMember one = OneMember.running(OneMember.alone(), 1);
+
+    @Test
+    void anotherIncarnationTakesItsPlaceUnderTheSameClaim() {
+        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
+        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
+        assertThat(this.one.take(Effect.StartChild.class)).as("before the old one has ended").isEmpty();
+        this.one.hear(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
+        assertThat(this.one.take(Effect.StartChild.class)).singleElement()
+            .extracting(Effect.StartChild::claim)
+            .returns(10L, Claim::epoch)
+            .returns(2, Claim::incarnation);
+    }
+
+    @Test
+    void oneThatEndsByItselfMeanwhileIsFollowedByOneOnly() {
+        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1),
+                new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
+        assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
+        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
+        assertThat(this.one.take(Effect.StopChild.class)).as("news of the old one")
+            .allSatisfy((stop) -> assertThat(stop.incarnation()).isEqualTo(1));
+    }
+
+}

@@ -1,0 +1,260 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Role;
+import io.processhub.StartResult;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.redundancy.Replication;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.OneMember.keys;
+import static io.processhub.internal.coordination.OneMember.ownedBy;
+import static io.processhub.internal.coordination.OneMember.spec;
+import static io.processhub.internal.coordination.OneMember.specs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** How the coordinator of one member answers the application, and other members. */
+class HubCoordinatorCallsTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final ChildSpec CHILD = spec(0);
+
+    private static final Claim FIRST = new Claim(B.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+
+    private static final Claim SECOND = new Claim(A.id(), 11, Role.PASSIVE, Claim.State.RUNNING, 1, null);
+
+    @Test
+    void aStartGoesToEachOwnerInOneMessage() {
+        OneMember one = OneMember.withB();
+        one.hear(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        assertThat(one.sent(B, Message.StartChildren.class))
+            .containsExactly(new Message.StartChildren(A.node(), 1, ownedBy(B, 1000, A, B), 0));
+        assertThat(one.sent(A, Message.StartChildren.class))
+            .containsExactly(new Message.StartChildren(A.node(), 1, ownedBy(A, 1000, A, B), 0));
+        assertThat(one.take(Effect.CallMap.class)).as("only an owner claims").isEmpty();
+    }
+
+    @Test
+    void aStartIsAnsweredInTheOrderOfTheCallWhenAllOwnersHaveAnswered() {
+        OneMember one = OneMember.withB();
+        one.hear(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT));
+        one.deliverOwn();
+        one.answerMap();
+        one.deliverOwn();
+        assertThat(one.take(Effect.CompleteStart.class)).as("b has not answered").isEmpty();
+        Claim claim = new Claim(B.id(), 20, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        List<ChildKey> ofB = keys(ownedBy(B, 100, A, B));
+        one.hear(new Message.StartAnswer(1, ofB.stream().collect(Collectors.toMap((k) -> k, (k) -> claim)), List.of()));
+        StartResult result = one.take(Effect.CompleteStart.class).getFirst().result();
+        assertThat(result.errors()).isEmpty();
+        assertThat(result.started().keySet()).containsExactlyElementsOf(keys(specs(100)));
+        assertThat(result.members()).containsExactly(A.id(), B.id());
+        assertThat(one.view().size()).as("what the application is told, this member knows").isEqualTo(100);
+    }
+
+    @Test
+    void aRequestForChildrenOfAnotherOwnerIsPassedOnInOneMessage() {
+        OneMember one = OneMember.withB();
+        List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
+        one.hear(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
+        assertThat(one.sent(B, Message.StartChildren.class))
+            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true));
+        assertThat(one.take(Effect.CallMap.class)).isEmpty();
+    }
+
+    @Test
+    void aChildWhoseFirstOwnerHasDiedRightAfterItsStartIsTakenOverAndAnswered() {
+        OneMember one = OneMember.withB();
+        ChildSpec child = ownedBy(A, 10, A, B).getFirst();
+        one.inMap(new ChildRecord(child, 10, 2, List.of(), 5, 0));
+        one.hear(new Message.StartChildren(B.node(), 5, List.of(child), 0));
+        one.answerMap();
+        one.answerMap();
+        assertThat(one.sent(B, Message.StartAnswer.class)).singleElement().satisfies((answer) -> {
+            assertThat(answer.errors()).isEmpty();
+            assertThat(answer.started()).containsExactly(Map.entry(child.key(), one.claimInMap(child)));
+        });
+    }
+
+    @Test
+    void aRequestThatWasPassedOnTooOftenIsServed() {
+        OneMember one = OneMember.withB();
+        List<ChildSpec> ofB = ownedBy(B, 10, A, B);
+        one.hear(new Message.StartChildren("node-z", 5, ofB, 3));
+        assertThat(one.sent(B, Message.StartChildren.class)).isEmpty();
+        assertThat(one.take(Effect.CallMap.class)).hasSize(1);
+    }
+
+    @Test
+    void aThousandStartsNeedOneCallAndOneAnswer() {
+        OneMember one = OneMember.alone();
+        one.all();
+        one.hear(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        one.deliverOwn();
+        assertThat(one.answerMap()).hasSize(1);
+        List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
+        assertThat(starts).hasSize(1000);
+        assertThat(one.sent(A, Message.StartAnswer.class)).hasSize(1);
+        one.deliverOwn();
+        assertThat(one.take(Effect.CompleteStart.class)).hasSize(1);
+        one.hear(starts.stream()
+            .map((start) -> new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), 1))
+            .toArray(CoordinatorInput[]::new));
+        one.tickAfter(Duration.ofSeconds(2));
+        assertThat(one.take(Effect.CallMap.class)).as("nothing more to be said about them").isEmpty();
+    }
+
+    @Test
+    void manyStartsGoInBatches() {
+        OneMember one = OneMember.alone();
+        one.hear(new CoordinatorInput.Start(1, specs(12_000), List.of(), true, TIMEOUT));
+        one.deliverOwn();
+        int calls = 0;
+        int commands = 0;
+        while (commands < 12_000) {
+            List<Effect.CallMap> made = one.answerMap();
+            assertThat(made).isNotEmpty();
+            calls += made.size();
+            commands += made.stream().mapToInt((call) -> call.commands().size()).sum();
+            one.hear(new CoordinatorInput.Tick());
+        }
+        assertThat(calls).isEqualTo(3);
+        assertThat(one.localChildren()).isEqualTo(12_000);
+    }
+
+    @Test
+    void aStartWithoutAnAnswerEndsWithOneErrorForEachChildThatNamesTheMember() {
+        OneMember one = OneMember.withB();
+        List<ChildSpec> ofB = ownedBy(B, 20, A, B);
+        one.hear(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT));
+        one.tickAfter(TIMEOUT);
+        assertThat(one.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies((complete) -> assertThat(complete.result().errors()).containsExactlyElementsOf(keys(ofB).stream()
+                .<ChildError>map((key) -> new ChildError.TimedOut(key, B.id().value()))
+                .toList()));
+    }
+
+    private static OneMember withTwoReplicas() {
+        OneMember one = OneMember.withB(
+                new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        one.hear(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT));
+        one.hear(new Message.StartAnswer(1, Map.of(CHILD.key(), FIRST), List.of()));
+        assertThat(one.take(Effect.CompleteStart.class)).as("a replica is yet to come").isEmpty();
+        return one;
+    }
+
+    /** Nobody knows yet whether it could be built. */
+    private static Claim told(Claim claim) {
+        return claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
+    }
+
+    private static ChildRecord row(long removedAt, Claim... claims) {
+        return new ChildRecord(CHILD, claims[claims.length - 1].epoch(), 2, List.of(claims), 1, removedAt);
+    }
+
+    @Test
+    void aStartTellsOfAllReplicas() {
+        OneMember one = withTwoReplicas();
+        one.hear(new Message.Rows(List.of(row(0, FIRST, SECOND))));
+        assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
+            .containsExactly(
+                    new StartResult(Map.of(CHILD.key(), List.of(told(FIRST), told(SECOND))), List.of(), false));
+    }
+
+    @Test
+    void aReplicaThatDoesNotComeInTimeIsAnErrorThatNamesItsMember() {
+        OneMember one = withTwoReplicas();
+        one.tickAfter(TIMEOUT);
+        ChildError late = new ChildError.TimedOut(CHILD.key(), A.id().value());
+        assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
+            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(told(FIRST))), List.of(late), false));
+    }
+
+    @Test
+    void nobodyWaitsForReplicasOfAChildThatWasStopped() {
+        OneMember one = withTwoReplicas();
+        one.hear(new Message.Rows(List.of(row(5, FIRST))));
+        assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
+            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(told(FIRST))), List.of(), false));
+    }
+
+    @Test
+    void newsOfReplicasThatWereLostAreFoundInTheMap() {
+        OneMember one = withTwoReplicas();
+        one.inMap(row(0, FIRST, SECOND));
+        one.tickAfter(TIMEOUT.dividedBy(2));
+        one.answerMap();
+        assertThat(one.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies((complete) -> assertThat(complete.result().started().get(CHILD.key()))
+                .containsExactly(told(FIRST), told(SECOND)));
+    }
+
+    @Test
+    void aChildThatExistsRefusesTheWholeCall() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        one.hear(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
+        assertThat(one.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies((complete) -> assertThat(complete.result().errors())
+                .containsExactly(new ChildError.AlreadyExists(CHILD.key(), one.inMap(CHILD).claims())));
+        assertThat(one.sent(A, Message.StartChildren.class)).isEmpty();
+    }
+
+    @Test
+    void aStopIsAnsweredWhenTheChildHasEnded() {
+        OneMember one = OneMember.running(OneMember.alone(), 2);
+        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT));
+        one.answerMap();
+        assertThat(one.take(Effect.CompleteStop.class)).as("it still runs").isEmpty();
+        assertThat(one.endStopped()).extracting(Effect.StopChild::key).containsExactly(CHILD.key());
+        one.answerMap();
+        assertThat(one.take(Effect.CompleteStop.class)).singleElement().satisfies((complete) -> {
+            assertThat(complete.result().stopped()).isEqualTo(Map.of(CHILD.key(), List.of(A.id())));
+            assertThat(complete.result().errors()).containsExactly(new ChildError.NotFound(ChildKey.of("nobody")));
+        });
+        assertThat(one.inMap(CHILD).isSettled()).isTrue();
+        assertThat(one.take(Effect.StartChild.class)).isEmpty();
+    }
+
+    @Test
+    void aStopWaitsAsLongAsTheChildMayTakeToEndThenNamesWhoHasIt() {
+        OneMember one = OneMember.alone();
+        Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        one.learns(new ChildRecord(CHILD.shutdown(Duration.ofMinutes(1)), 10, 1, List.of(claim), 7, 0));
+        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.answerMap();
+        one.tickAfter(Duration.ofMinutes(1));
+        assertThat(one.take(Effect.CompleteStop.class)).isEmpty();
+        one.tickAfter(TIMEOUT);
+        assertThat(one.take(Effect.CompleteStop.class)).singleElement()
+            .satisfies((complete) -> assertThat(complete.result().errors())
+                .containsExactly(new ChildError.TimedOut(CHILD.key(), A.id().value())));
+    }
+
+    @Test
+    void aStopWinsOverARestartThatIsDue() {
+        OneMember one = OneMember.running(OneMember.alone(), 1);
+        one.fails(CHILD, 10, 1);
+        one.answerMap();
+        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.answerMap();
+        one.answerMap();
+        one.tickAfter(Duration.ofSeconds(1));
+        assertThat(one.take(Effect.StartChild.class)).isEmpty();
+        assertThat(one.take(Effect.CompleteStop.class)).hasSize(1);
+    }
+
+}

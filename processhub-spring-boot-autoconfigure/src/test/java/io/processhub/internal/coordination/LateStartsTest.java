@@ -1,0 +1,106 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.ChildError;
+import io.processhub.ChildSpec;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Starts that happen after they were answered as failed. */
+class LateStartsTest {
+
+    private static final ChildSpec CHILD = OneMember.spec(0);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final OneMember one = OneMember.alone();
+
+    /** What the owner is asked stays on its way until the test delivers it. */
+    private void start(long request) {
+        this.one.hear(new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT));
+    }
+
+    @BeforeEach
+    void timeOut() {
+        start(1);
+        this.one.tickAfter(TIMEOUT);
+        assertThat(this.one.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies(
+                    (answer) -> assertThat(answer.result().errors()).hasOnlyElementsOfType(ChildError.TimedOut.class));
+    }
+
+    private void happens() {
+        this.one.deliverOwn();
+        assertThat(this.one.answerMap()).as("the child is created").isNotEmpty();
+    }
+
+    private void assertStays() {
+        this.one.answerMap();
+        assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
+        this.one.tickAfter(LateStarts.OPEN.multipliedBy(3));
+        this.one.answerMap();
+        assertThat(this.one.inMap(CHILD).isRemoved()).isFalse();
+    }
+
+    private void assertIsTakenBack() {
+        this.one.answerMap();
+        assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
+        assertThat(this.one.inMap(CHILD).isRemoved()).isTrue();
+    }
+
+    @Test
+    void oneThatHappensSoonStays() {
+        happens();
+        assertStays();
+    }
+
+    @Test
+    void oneThatHappensLaterIsTakenBack() {
+        this.one.tickAfter(LateStarts.OPEN);
+        happens();
+        assertIsTakenBack();
+    }
+
+    @Test
+    void oneThatWasGivenUpIsTakenBackAtOnce() {
+        this.one.hear(new CoordinatorInput.GiveUp(1));
+        happens();
+        assertIsTakenBack();
+    }
+
+    @Test
+    void oneThatHasHappenedAndIsGivenUpIsStopped() {
+        happens();
+        assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
+        this.one.hear(new CoordinatorInput.GiveUp(1));
+        this.one.answerMap();
+        assertThat(this.one.take(Effect.StopChild.class)).hasSize(1);
+    }
+
+    @Test
+    void oneThatHappensWhileTheChildIsWantedAgainStays() {
+        this.one.tickAfter(LateStarts.OPEN);
+        List<Message.StartChildren> late = this.one.sent(OneMember.A, Message.StartChildren.class);
+        this.one.all();
+        start(2);
+        this.one.all();
+        late.forEach(this.one::hear);
+        this.one.answerMap();
+        assertStays();
+    }
+
+    @Test
+    void aChildThatSomebodyElseHasStartedMeanwhileStays() {
+        this.one.tickAfter(LateStarts.OPEN);
+        this.one.runsOn(OneMember.A, 1);
+        assertStays();
+    }
+
+}

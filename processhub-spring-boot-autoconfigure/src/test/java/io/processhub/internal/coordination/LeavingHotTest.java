@@ -1,0 +1,95 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.migration.HotSwap;
+import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static io.processhub.internal.coordination.OneMember.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A member leaves, and the new owner of its child does not help: the state is handed over
+ * all the same, for which nobody else is needed.
+ */
+class LeavingHotTest {
+
+    private static final ChildKey KEY = OneMember.spec(0).key();
+
+    /** What a member hears, or does not, after it has asked the new owner to prepare. */
+    private static Arguments trouble(String name, BiConsumer<OneMember, ChildKey> happens) {
+        return Arguments.argumentSet(name, happens);
+    }
+
+    static Stream<Arguments> troubles() {
+        return Stream.of(
+                trouble("the new owner cannot build the bean",
+                        (one, key) -> one
+                            .hear(new Message.ChildrenPrepared(B.id(), List.of(), Map.of(key, "no such class")))),
+                trouble("the new owner keeps silent", (one, key) -> one.tickAfter(Duration.ofMinutes(1))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("troubles")
+    void itsStateIsHandedOverWhenItsMemberLeaves(BiConsumer<OneMember, ChildKey> trouble) {
+        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
+        one.hear(new CoordinatorInput.Drain());
+        assertThat(one.sent(B, Message.PrepareChildren.class)).hasSize(1);
+        one.all();
+        trouble.accept(one, KEY);
+        assertThat(one.take(Effect.FreezeChild.class)).singleElement().satisfies((freeze) -> {
+            assertThat(freeze.key()).isEqualTo(KEY);
+            assertThat(freeze.forced()).isTrue();
+        });
+        assertThat(one.take(Effect.StopChild.class)).isEmpty();
+    }
+
+    @Test
+    void whoseStateCannotBeExportedLeavesWithoutItAndThatIsTold() {
+        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
+        one.hear(new CoordinatorInput.Drain());
+        one.hear(new Message.ChildrenPrepared(B.id(), List.of(KEY), Map.of()));
+        Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
+        one.hear(new CoordinatorInput.MoveRefused(KEY, freeze.epoch(), freeze.incarnation(), false, "it is too large"));
+        assertThat(one.take(Effect.Warning.class)).singleElement()
+            .satisfies((warning) -> assertThat(warning.what()).contains(KEY.value(), "it is too large"));
+        assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
+            .contains(new ProcessHubEvent.HandoverDelivered(KEY, freeze.epoch(),
+                    ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, "it is too large"));
+        assertThat(one.take(Effect.StopChild.class)).hasSize(1);
+    }
+
+    @Test
+    void itWaitsOnlyOnceForANewOwnerThatKeepsSilent() {
+        int children = 1000;
+        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), children);
+        one.hear(new CoordinatorInput.Drain());
+        one.tickAfter(Duration.ofSeconds(10));
+        int frozen = 0;
+        for (List<Effect.FreezeChild> some = one.take(Effect.FreezeChild.class); !some.isEmpty(); some = one
+            .take(Effect.FreezeChild.class)) {
+            frozen += some.size();
+            one.hear(some.stream()
+                .map((freeze) -> new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(), freeze.incarnation(),
+                        new ExitReason.Stopped()))
+                .toArray(CoordinatorInput[]::new));
+            one.answerMap();
+            one.tickAfter(Duration.ZERO);
+        }
+        assertThat(frozen).isEqualTo(children);
+    }
+
+}

@@ -1,0 +1,88 @@
+package io.processhub.internal.coordination;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.Role;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.migration.HotSwap;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Replication.Factor;
+import io.processhub.redundancy.Replication.Model;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Replicas that somebody moves by hand. */
+class MovedReplicaTest {
+
+    private static final Member C = OneMember.member("c");
+
+    /** One that belongs to a and b. */
+    private static final ChildSpec SPEC = OneMember.specs(100)
+        .stream()
+        .filter(MovedReplicaTest::isOurs)
+        .findFirst()
+        .orElseThrow();
+
+    private static boolean isOurs(ChildSpec spec) {
+        Map<?, List<Member>> owners = new ConsistentHashing().owners(List.of(spec), List.of(A, B, C), 2);
+        return List.of(A, B).equals(owners.get(spec.key()));
+    }
+
+    @Test
+    void theActiveOneGoesWhereItIsWanted() {
+        OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        one.nodes(A, B, C);
+        one.hear(new Message.Hello(C, true, false, false, false));
+        one.learns(new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)), 7, 0));
+        one.all();
+        one.hear(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
+        assertThat(one.endStopped()).hasSize(1);
+        List<RegistryCommand> commands = new ArrayList<>();
+        for (List<Effect.CallMap> calls = one.answerMap(); !calls.isEmpty(); calls = one.answerMap()) {
+            calls.forEach((call) -> commands.addAll(call.commands()));
+        }
+        assertThat(one.inMap(SPEC).claimOf(C.id())).as("%s", commands).isNotNull();
+        assertThat(one.take(Effect.CompleteMove.class)).containsExactly(new Effect.CompleteMove(1, null));
+    }
+
+    /** The other one has become active while it was asked to hand over its state. */
+    @Test
+    void oneThatIsNotActiveAnyMoreIsToldSoWhenItCannotMove() {
+        OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE),
+                new HotSwap(true));
+        one.nodes(A, B, C);
+        one.hear(new Message.Hello(C, true, false, false, false));
+        ChildRecord row = new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)),
+                7, 0);
+        one.learns(row);
+        one.hear(new CoordinatorInput.ChildUp(SPEC.key(), 10, 1));
+        one.hear(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
+        one.hear(new Message.ChildrenPrepared(C.id(), List.of(SPEC.key()), Map.of()));
+        assertThat(one.take(Effect.FreezeChild.class)).hasSize(1);
+        one.learns(requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(row)));
+        assertThat(one.take(Effect.ChangeClaim.class)).isEmpty();
+        one.hear(new CoordinatorInput.MoveRefused(SPEC.key(), 10, 1, true, "not now"));
+        assertThat(one.take(Effect.ChangeClaim.class))
+            .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
+    }
+
+    private static Claim claim(Member member, long epoch, Role role) {
+        return new Claim(member.id(), epoch, role, Claim.State.RUNNING, 1, null);
+    }
+
+}

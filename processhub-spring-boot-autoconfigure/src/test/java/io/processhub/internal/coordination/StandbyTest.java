@@ -1,0 +1,170 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.Role;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.migration.HotSwap;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Replication.Factor;
+import io.processhub.redundancy.Replication.Model;
+import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A replica of member a that is active or stands by, while b has the other one. */
+class StandbyTest {
+
+    private static final ChildSpec SPEC = OneMember.spec(0);
+
+    private static final int CHILDREN = 20;
+
+    private final OneMember one = OneMember
+        .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+
+    @Test
+    void itBecomesActiveInOneStepAndGoesOnWhenTheActiveOneIsLost() {
+        standBy();
+        this.one.nodes(A);
+        assertThat(this.one.answerMap()).flatExtracting(Effect.CallMap::commands)
+            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(B.id()), A.id(), 12));
+        assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(A, 12, Role.ACTIVE));
+        assertThat(this.one.take(Effect.ChangeClaim.class))
+            .containsExactly(new Effect.ChangeClaim(SPEC.key(), 11, 1, claim(A, 12, Role.ACTIVE)));
+        assertThat(this.one.all())
+            .noneMatch((effect) -> effect instanceof Effect.StartChild || effect instanceof Effect.StopChild);
+    }
+
+    @Test
+    void itStandsByWhileTheActiveOneIsThere() {
+        standBy();
+        this.one.tickAfter(Duration.ofMinutes(1));
+        assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
+    }
+
+    @Test
+    void itsEndCountsAlthoughItsEpochHasChangedSince() {
+        standBy();
+        this.one.hear(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
+        this.one.nodes(A);
+        this.one.answerMap();
+        this.one.fails(SPEC, 11, 1);
+        this.one.tickAfter(Duration.ofSeconds(1));
+        assertThat(this.one.take(Effect.StartChild.class)).extracting(Effect.StartChild::claim)
+            .containsExactly(claim(A, 12, Role.ACTIVE).with(Claim.State.RUNNING, 2, "boom"));
+    }
+
+    @Test
+    void itIsStoppedByTheNameUnderWhichItWasStarted() {
+        standBy();
+        this.one.nodes(A);
+        this.one.answerMap();
+        this.one.hear(new CoordinatorInput.Stop(1, List.of(SPEC.key()), Duration.ofSeconds(10)));
+        this.one.answerMap();
+        assertThat(this.one.endStopped()).containsExactly(new Effect.StopChild(SPEC.key(), 11, 1, true));
+        this.one.answerMap();
+        assertThat(this.one.inMap(SPEC).isSettled()).isTrue();
+    }
+
+    @Test
+    void theActiveOneEndsBeforeTheOtherTakesItsPlace() {
+        this.one.learns(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
+        this.one.all();
+        this.one.hear(new CoordinatorInput.Drain());
+        assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
+        assertThat(this.one.endStopped()).hasSize(1);
+        assertThat(this.one.answerMap()).flatExtracting(Effect.CallMap::commands)
+            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(A.id()), B.id(), 12));
+        assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
+    }
+
+    /** With handover, too, though a third member has no replica yet. */
+    @Test
+    void itTakesTheStateOverWhenTheActiveOneLeaves() {
+        OneMember leaving = OneMember
+            .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
+        Member c = OneMember.member("c");
+        leaving.nodes(A, B, c);
+        leaving.hear(new Message.Hello(c, true, false, false, false));
+        leaving.learns(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
+        leaving.hear(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
+        leaving.hear(new CoordinatorInput.Drain());
+        assertThat(leaving.sent(c, Message.PrepareChildren.class)).isEmpty();
+        assertThat(leaving.take(Effect.FreezeChild.class)).hasSize(1);
+        leaving.hear(new CoordinatorInput.ChildExited(SPEC.key(), 11, 1, new ExitReason.Stopped()));
+        leaving.answerMap();
+        assertThat(leaving.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
+    }
+
+    @Test
+    void anActiveOneWhoseRoleChangesGoesOnAndStandsBy() {
+        this.one.learns(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
+        this.one.all();
+        ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(this.one.inMap(SPEC));
+        this.one.learns(requireNonNull(next));
+        assertThat(this.one.take(Effect.ChangeClaim.class))
+            .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
+        assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
+    }
+
+    /** Settings were changed while members were replaced. */
+    @Test
+    void ofTwoThatAreActiveTheFirstOwnerStaysSoWhereOneDoesTheWork() {
+        List<ChildSpec> own = changeAfter(this.one, Role.ACTIVE);
+        assertThat(own).isNotEmpty().hasSizeLessThan(CHILDREN);
+        assertThat(OneMember.specs(CHILDREN)).allSatisfy((spec) -> assertThat(this.one.inMap(spec).claimOf(A.id()))
+            .isEqualTo(claim(A, 10, own.contains(spec) ? Role.ACTIVE : Role.PASSIVE)));
+        assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
+    }
+
+    @Test
+    void whoStandsByBecomesActiveWhereAllDoTheWork() {
+        OneMember busy = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Replication.Signal.NONE));
+        changeAfter(busy, Role.PASSIVE);
+        assertThat(OneMember.specs(CHILDREN))
+            .allSatisfy((spec) -> assertThat(busy.inMap(spec).claimOf(A.id())).isEqualTo(claim(A, 10, Role.ACTIVE)));
+    }
+
+    /**
+     * Members change after a has had these roles; answers which children it owns first.
+     */
+    private static List<ChildSpec> changeAfter(OneMember one, Role role) {
+        OneMember.specs(CHILDREN)
+            .forEach((spec) -> one
+                .learns(new ChildRecord(spec, 11, 1, List.of(claim(A, 10, role), claim(B, 11, Role.ACTIVE)), 7, 0)));
+        one.all();
+        Member heavier = B.withWeight(2);
+        one.hear(new Message.Hello(heavier, true, false, false, false));
+        one.answerMap();
+        return OneMember.ownedBy(A, CHILDREN, A, heavier);
+    }
+
+    /** b is active, a stands by. */
+    private void standBy() {
+        this.one.learns(row(claim(B, 10, Role.ACTIVE), claim(A, 11, Role.PASSIVE)));
+        assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
+        this.one.all();
+    }
+
+    private static Claim claim(Member member, long epoch, Role role) {
+        return new Claim(member.id(), epoch, role, Claim.State.RUNNING, 1, null);
+    }
+
+    private static ChildRecord row(Claim... claims) {
+        return new ChildRecord(SPEC, 11, 1, List.of(claims), 7, 0);
+    }
+
+}

@@ -1,0 +1,86 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
+import io.processhub.SynchronizationStrategy;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.OwnerStrategies;
+import io.processhub.internal.protocol.StrategyGuard;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.registry.Scoreboard;
+import io.processhub.internal.registry.SynchronizationCalls;
+import io.processhub.migration.ColdSwap;
+import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Strategies of an application that was not checked for nulls. */
+class StrategyCallsTest {
+
+    private static final ChildSpec CHILD = OneMember.spec(0);
+
+    private final LocalMember member = new LocalMember(OneMember.A, 0);
+
+    private StrategyCalls calls(DistributionStrategy distribution) {
+        return new StrategyCalls(this.member, new RegistryView(), new Scoreboard(this.member),
+                () -> new OwnerStrategies(distribution, new Singularity()), new ColdSwap(), Duration.ofSeconds(1));
+    }
+
+    private void assertReported(String what) {
+        assertThat(this.member.outbox().take((rows) -> List.of())).singleElement()
+            .isInstanceOfSatisfying(Effect.Report.class, (report) -> assertThat(report.what()).isEqualTo(what));
+    }
+
+    @SuppressWarnings("NullAway")
+    static Stream<DistributionStrategy> ownersThatAreNone() {
+        return Stream.of((specs, members, copies) -> null,
+                (specs, members, copies) -> Collections.singletonMap(CHILD.key(), null),
+                (specs, members, copies) -> Map.of(CHILD.key(), Arrays.asList((Member) null)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ownersThatAreNone")
+    void ownersThatAreNullAreReportedAsAFailure(DistributionStrategy strategy) {
+        Map<ChildKey, List<Member>> owners = calls(strategy).owners(List.of(CHILD));
+        assertThat(owners).isNull();
+        assertReported("the distribution strategy failed");
+    }
+
+    @Test
+    void ifAMemberToTellIsNullAllAreTold() {
+        List<Member> others = List.of(OneMember.A, OneMember.B);
+        SynchronizationCalls calls = new SynchronizationCalls(new Telling(),
+                new StrategyGuard("synchronization", this.member.outbox()), Duration.ofSeconds(1));
+        assertThat(calls.recipients(others, 1)).isEqualTo(others);
+        assertReported("the synchronization strategy failed");
+    }
+
+    private static final class Telling implements SynchronizationStrategy {
+
+        @Override
+        @SuppressWarnings("NullAway")
+        public List<Member> recipients(List<Member> others, long seed) {
+            return Arrays.asList(others.getFirst(), null);
+        }
+
+        @Override
+        public Duration syncInterval() {
+            return Duration.ofSeconds(1);
+        }
+
+    }
+
+}

@@ -1,0 +1,60 @@
+package io.processhub.internal.coordination;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Role;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.restart.ExitReason;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Children whose state was opened under a greater epoch than that of their claim. */
+class SupersededClaimTest {
+
+    private static final ChildSpec CHILD = OneMember.spec(0);
+
+    private static final ChildKey KEY = CHILD.key();
+
+    private final OneMember one = OneMember.running(OneMember.alone(), 1);
+
+    private void supersededAndEnded(long by) {
+        this.one.hear(new CoordinatorInput.ClaimSuperseded(KEY, 10, 1, by));
+        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
+        this.one.hear(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
+    }
+
+    @Test
+    void ifTheRegistrySaysThatTheChildBelongsHereItGoesOnUnderAGreaterOne() {
+        supersededAndEnded(4711);
+        assertThat(this.one.take(Effect.StartChild.class)).as("not under the old one").isEmpty();
+        this.one.answerMap();
+        assertThat(this.one.take(Effect.StartChild.class)).singleElement()
+            .satisfies((start) -> assertThat(start.claim().epoch()).isEqualTo(4712));
+    }
+
+    @Test
+    void ifItBelongsToAnotherMemberItEndsHere() {
+        Claim theirs = new Claim(B.id(), 4711, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        supersededAndEnded(4711);
+        this.one.learns(new ChildRecord(CHILD, 4711, 2, List.of(theirs), 7, 0));
+        this.one.answerMap();
+        assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
+        assertThat(this.one.localChildren()).isZero();
+    }
+
+    @Test
+    void newsOfAnEarlierIncarnationChangeNothing() {
+        this.one.hear(new CoordinatorInput.ClaimSuperseded(KEY, 9, 1, 4711),
+                new CoordinatorInput.ClaimSuperseded(KEY, 10, 2, 4711));
+        assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
+    }
+
+}

@@ -1,0 +1,169 @@
+package io.processhub.internal.durability;
+
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.LongRun;
+import io.processhub.MemberId;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.protocol.ArbiterRecord;
+import io.processhub.internal.protocol.Effect.AskArbiter;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VoterSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/** What the arbiter has to do in each database. */
+abstract class ArbiterContract {
+
+    private static final AskArbiter READ = new AskArbiter(-1, null, Duration.ZERO);
+
+    private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
+
+    /** Where time is not the question: on a busy machine even a connection takes long. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final String hub = UUID.randomUUID().toString();
+
+    private DataSource database;
+
+    private JdbcArbiter one;
+
+    private JdbcArbiter other;
+
+    abstract DataSource database();
+
+    @BeforeEach
+    void prepare() {
+        this.database = database();
+        assertThat(TABLES.isArbiterMissingFrom(this.database)).isIn(true, false);
+        TABLES.createForArbiter(this.database);
+        assertThat(TABLES.isArbiterMissingFrom(this.database)).isFalse();
+        this.one = new JdbcArbiter(this.database, TABLES, this.hub, PATIENCE);
+        this.other = new JdbcArbiter(this.database, TABLES, this.hub, PATIENCE);
+    }
+
+    private static VoterSet electorate(long number, String... voters) {
+        SequencedMap<MemberId, Term> terms = new LinkedHashMap<>();
+        for (String voter : voters) {
+            terms.put(new MemberId(voter + ":5701#1234567890abcdef"), new Term(number, "", 0));
+        }
+        return VoterSet.ruled(number, terms, 32_292_874_329_088L);
+    }
+
+    private static @Nullable ArbiterRecord ask(JdbcArbiter arbiter, long number, @Nullable VoterSet next,
+            Duration timeout) {
+        return arbiter.ask(new AskArbiter(number, next, timeout)).toCompletableFuture().join();
+    }
+
+    private static @Nullable ArbiterRecord ask(JdbcArbiter arbiter, AskArbiter question) {
+        return arbiter.ask(question).toCompletableFuture().join();
+    }
+
+    @Test
+    void whoeverNamesTheLastRulingReplacesIt() {
+        assertThat(ask(this.one, READ)).isNull();
+        VoterSet first = electorate(1, "b", "a");
+        assertThat(ask(this.one, 0, first, Duration.ZERO)).extracting(ArbiterRecord::electorate).isEqualTo(first);
+        assertThat(ask(this.other, 0, electorate(1, "c"), Duration.ZERO)).as("one is there already")
+            .extracting(ArbiterRecord::electorate)
+            .isEqualTo(first);
+        VoterSet second = electorate(2, "a");
+        assertThat(ask(this.other, 1, second, Duration.ZERO)).extracting(ArbiterRecord::electorate).isEqualTo(second);
+        assertThat(ask(this.one, 1, electorate(2, "b"), Duration.ZERO)).as("the other one was quicker")
+            .extracting(ArbiterRecord::electorate)
+            .isEqualTo(second);
+        assertThat(ask(this.one, 2, electorate(3), Duration.ZERO)).extracting(ArbiterRecord::electorate)
+            .isEqualTo(electorate(3));
+    }
+
+    @Test
+    void bothMembersSeeTheSameWinnerWhenTwoFirstWritesRace() {
+        for (int round = 0; round < LongRun.size(3, 100); round++) {
+            String hubId = this.hub + round;
+            Set<VoterSet> winners = ConcurrentHashMap.newKeySet();
+            Race.run(Stream.of("a", "b").<Runnable>map((voter) -> () -> {
+                JdbcArbiter arbiter = new JdbcArbiter(this.database, TABLES, hubId, PATIENCE);
+                winners.add(Objects.requireNonNull(ask(arbiter, 0, electorate(1, voter), Duration.ZERO)).electorate());
+                arbiter.release();
+            }).toArray(Runnable[]::new));
+            assertThat(winners).hasSize(1);
+        }
+    }
+
+    @Test
+    void whatWasConfirmedLatelyStays() {
+        ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
+        assertThat(ask(this.one, READ)).extracting(ArbiterRecord::seen).isEqualTo(false);
+        ArbiterRecord read = Objects.requireNonNull(ask(this.one, 1, null, Duration.ZERO));
+        assertThat(read.seen()).isTrue();
+        ArbiterRecord last = Objects.requireNonNull(ask(this.one, 1, null, Duration.ZERO));
+        assertThat(Duration.between(last.confirmedAt(), last.at()).abs()).isLessThan(PATIENCE);
+        assertThat(ask(this.other, new AskArbiter(1, electorate(2, "b"), Duration.ZERO, read.confirmedAt())))
+            .extracting(ArbiterRecord::number)
+            .isEqualTo(1L);
+        assertThat(ask(this.other, new AskArbiter(1, electorate(2, "b"), Duration.ZERO, last.confirmedAt())))
+            .extracting(ArbiterRecord::number)
+            .isEqualTo(2L);
+    }
+
+    @Test
+    void aRulingIsReplacedAfterTheClockSteppedBack() {
+        ask(this.one, 0, electorate(1, "a", "b"), Duration.ZERO);
+        new JdbcTemplate(this.database).update(
+                "update " + TABLES.arbiterTable() + " set confirmed_at = confirmed_at + 3600000 where hub_id = ?",
+                this.hub);
+        assertThat(ask(this.one, 1, electorate(2, "a"), Duration.ZERO)).extracting(ArbiterRecord::number).isEqualTo(2L);
+    }
+
+    @Test
+    void theTimeoutLastsUntilTheNextWrite() {
+        Duration timeout = Duration.ofSeconds(3);
+        ask(this.one, 0, electorate(1, "a", "b"), Duration.ZERO);
+        assertThat(ask(this.one, 1, electorate(2, "a"), timeout))
+            .extracting(ArbiterRecord::seen, ArbiterRecord::timeout)
+            .containsExactly(false, timeout);
+        assertThat(ask(this.one, 2, null, timeout)).extracting(ArbiterRecord::seen, ArbiterRecord::timeout)
+            .containsExactly(true, timeout);
+        assertThat(ask(this.one, 2, null, Duration.ZERO)).extracting(ArbiterRecord::seen, ArbiterRecord::timeout)
+            .containsExactly(true, Duration.ZERO);
+        assertThat(ask(this.one, 2, electorate(3, "a"), Duration.ZERO))
+            .extracting(ArbiterRecord::seen, ArbiterRecord::timeout)
+            .containsExactly(false, Duration.ZERO);
+    }
+
+    /** Also one that nobody answers for long must not keep whoever asks next. */
+    @Test
+    void aDatabaseThatHangsIsGivenUpInTime() throws Exception {
+        ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
+        // time for a connection on a busy machine, and less than H2 waits for a lock
+        JdbcArbiter hasty = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
+        assertThat(ask(hasty, READ)).isNotNull();
+        try (Connection busy = this.database.getConnection()) {
+            busy.setAutoCommit(false);
+            busy.createStatement().executeUpdate("update " + TABLES.arbiterTable() + " set seen = 0");
+            assertThatException().isThrownBy(() -> ask(hasty, 1, electorate(2, "b"), Duration.ZERO))
+                .withMessageContaining("no answer within 1500 ms");
+            busy.rollback();
+        }
+        assertThat(ask(hasty, READ)).isNotNull();
+        hasty.release();
+        assertThat(ask(hasty, READ)).isNotNull();
+    }
+
+}

@@ -1,0 +1,76 @@
+package io.processhub.internal.durability;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** An arbiter in H2. */
+class H2ArbiterTest extends ArbiterContract {
+
+    @Override
+    DataSource database() {
+        return Databases.inMemory();
+    }
+
+    /** Nobody can connect before it is back. */
+    private static final class Away extends DelegatingDataSource {
+
+        private final CompletableFuture<Void> back = new CompletableFuture<>();
+
+        private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
+
+        Away(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            this.back.join();
+            Connection connection = super.getConnection();
+            this.connections.add(connection);
+            return connection;
+        }
+
+        long open() {
+            return this.connections.stream().filter((connection) -> {
+                try {
+                    return !connection.isClosed();
+                }
+                catch (SQLException ex) {
+                    throw new IllegalStateException(ex);
+                }
+            }).count();
+        }
+
+    }
+
+    @Test
+    void aDatabaseThatWasAwayIsNotLeftWithAConnectionForEachQuestion() {
+        DataSource database = database();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForArbiter(database);
+        Away away = new Away(database);
+        JdbcArbiter arbiter = new JdbcArbiter(away, tables, "hub", Duration.ofMillis(20));
+        for (int i = 0; i < 5; i++) {
+            assertThat(arbiter.ask(new Effect.AskArbiter(-1, null, Duration.ZERO))).failsWithin(Duration.ofSeconds(10));
+        }
+        away.back.complete(null);
+        await().until(() -> away.connections.size() >= 5 && away.open() <= 1);
+        arbiter.release();
+    }
+
+}

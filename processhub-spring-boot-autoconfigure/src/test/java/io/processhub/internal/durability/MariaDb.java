@@ -1,0 +1,82 @@
+package io.processhub.internal.durability;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A MariaDB server of the test's own, of the programs that are installed, on a free port
+ * of loopback. MySQL's driver talks to it as it does to MySQL.
+ */
+final class MariaDb implements AutoCloseable {
+
+    private static final String MISSING = "not tested with MariaDB: mariadbd is not installed"
+            + " (.ci/tools installs it where it may; Debian: mariadb-server)";
+
+    private final Path directory;
+
+    private final int port;
+
+    private final LocalServer server;
+
+    /** Starts it; the test is skipped, and says so, if it is not installed. */
+    static MariaDb startOrSkip() {
+        assumeThat(LocalServer.program("mariadbd").isPresent()).as(MISSING).isTrue();
+        return new MariaDb();
+    }
+
+    private MariaDb() {
+        try {
+            this.directory = Files.createTempDirectory("processhub-mariadb");
+            this.port = LocalServer.freePort();
+            LocalServer.give(this.directory, "mysql");
+            String data = "--datadir=" + this.directory.resolve("data");
+            LocalServer.run(LocalServer.as("mysql", "mariadb-install-db", "--no-defaults", data, "--skip-test-db",
+                    "--auth-root-authentication-method=normal"));
+            this.server = new LocalServer("KILL",
+                    LocalServer.as("mysql", "mariadbd", "--no-defaults", data, "--bind-address=127.0.0.1",
+                            "--port=" + this.port, "--socket=" + this.directory.resolve("socket"),
+                            "--innodb-flush-log-at-trx-commit=0"),
+                    this.directory.resolve("log"));
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        await().atMost(Duration.ofSeconds(60))
+            .ignoreExceptions()
+            .until(() -> new JdbcTemplate(database("mariadb", "")).queryForList("select 1").size() == 1);
+        new JdbcTemplate(database("mariadb", "")).execute("create database hub");
+    }
+
+    /** By one of the two drivers, {@code mariadb} or {@code mysql}. */
+    DataSource database(String driver) {
+        return database(driver, "hub");
+    }
+
+    private DataSource database(String driver, String name) {
+        return new DriverManagerDataSource("jdbc:" + driver + "://127.0.0.1:" + this.port + "/" + name, "root", "");
+    }
+
+    @Override
+    public void close() {
+        try {
+            this.server.kill();
+            FileSystemUtils.deleteRecursively(this.directory);
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+}

@@ -1,0 +1,92 @@
+package io.processhub.internal.durability;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+
+/**
+ * The registry, states and the arbiter in MySQL, with the driver options that change how
+ * parameters are sent and how rows are counted.
+ */
+class MySqlTest {
+
+    @AutoClose
+    private static MySql server;
+
+    @AutoClose
+    private static HikariDataSource serverPrepared;
+
+    @AutoClose
+    private static HikariDataSource affectedRows;
+
+    @BeforeAll
+    static void start() {
+        server = MySql.startOrSkip();
+        serverPrepared = server.pool("useServerPrepStmts=true&cachePrepStmts=true");
+        affectedRows = server.pool("useAffectedRows=true&rewriteBatchedStatements=true");
+    }
+
+    @Nested
+    class RegistryWithServerPreparedStatements extends RegistryStoreContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class StatesWithServerPreparedStatements extends StatesContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class ArbiterWithServerPreparedStatements extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class RegistryWithAffectedRowsAndRewrittenBatches extends RegistryStoreContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class StatesWithAffectedRowsAndRewrittenBatches extends StatesContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class ArbiterWithAffectedRowsAndRewrittenBatches extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+}

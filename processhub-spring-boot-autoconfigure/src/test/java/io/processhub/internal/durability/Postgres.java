@@ -1,0 +1,117 @@
+package io.processhub.internal.durability;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A PostgreSQL server of the test's own, of the programs that are installed, on a free
+ * port of loopback.
+ */
+public final class Postgres implements AutoCloseable {
+
+    private static final String MISSING = "not tested with PostgreSQL: initdb and postgres are not installed"
+            + " (.ci/tools installs them where it may; Debian: postgresql)";
+
+    private final Path directory;
+
+    private final int port;
+
+    private LocalServer server;
+
+    /** Starts it; the test is skipped, and says so, if it is not installed. */
+    public static Postgres startOrSkip() {
+        assumeThat(LocalServer.program("initdb").isPresent() && LocalServer.program("postgres").isPresent()).as(MISSING)
+            .isTrue();
+        return new Postgres();
+    }
+
+    private Postgres() {
+        try {
+            this.directory = Files.createTempDirectory("processhub-postgres");
+            this.port = LocalServer.freePort();
+            LocalServer.give(this.directory, "postgres");
+            LocalServer.run(LocalServer.as("postgres", "initdb", "-D", data(), "-U", "test", "-A", "trust", "-E",
+                    "UTF8", "--no-sync"));
+            this.server = startServer();
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        awaitReady();
+    }
+
+    public DataSource database() {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(url());
+        return database;
+    }
+
+    public String url() {
+        return "jdbc:postgresql://127.0.0.1:" + this.port + "/postgres?user=test&connectTimeout=2";
+    }
+
+    /** Require a password from every user but {@code test}. */
+    public void requirePasswords() throws IOException {
+        Files.writeString(Path.of(data(), "pg_hba.conf"),
+                "host all test 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
+        new JdbcTemplate(database()).execute("select pg_reload_conf()");
+    }
+
+    /** Ends the server as a crash does. */
+    public void kill() {
+        this.server.kill();
+    }
+
+    /** Starts it again, with the same data on the same port. */
+    public void restart() {
+        try {
+            this.server = startServer();
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        awaitReady();
+    }
+
+    private LocalServer startServer() throws IOException {
+        return new LocalServer(
+                "QUIT", LocalServer.as("postgres", "postgres", "-D", data(), "-h", "127.0.0.1", "-p",
+                        String.valueOf(this.port), "-k", this.directory.toString(), "-F"),
+                this.directory.resolve("log"));
+    }
+
+    private void awaitReady() {
+        await().atMost(Duration.ofSeconds(60))
+            .ignoreExceptions()
+            .until(() -> new JdbcTemplate(database()).queryForList("select 1").size() == 1);
+    }
+
+    private String data() {
+        return this.directory.resolve("data").toString();
+    }
+
+    @Override
+    public void close() {
+        try {
+            kill();
+            FileSystemUtils.deleteRecursively(this.directory);
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+}

@@ -1,0 +1,121 @@
+package io.processhub.internal.durability;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.durability.JdbcRegistryStore;
+import io.processhub.runtime.NotStoredException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.dao.PermissionDeniedDataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** The registry and states in PostgreSQL. */
+class PostgresTest {
+
+    @AutoClose
+    private static Postgres postgres;
+
+    @BeforeAll
+    static void start() {
+        postgres = Postgres.startOrSkip();
+    }
+
+    /** Many applications set this flag, for speed. */
+    private static DataSource rewritingBatches() {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(postgres.url() + "&reWriteBatchedInserts=true");
+        return database;
+    }
+
+    @Test
+    void tablesThatARoleMayNotReadAreNotMissing() {
+        DurableTables tables = new DurableTables("GUARDED_");
+        tables.create(postgres.database());
+        new JdbcTemplate(postgres.database()).execute("create role stranger login");
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(postgres.url());
+        database.setUser("stranger");
+        assertThatExceptionOfType(PermissionDeniedDataAccessException.class)
+            .isThrownBy(() -> tables.isMissingFrom(database))
+            .withMessageContaining("permission denied for table guarded_child");
+    }
+
+    @Nested
+    class OfStatesByADriverThatRewritesBatches extends StatesContract {
+
+        @Override
+        DataSource database() {
+            return rewritingBatches();
+        }
+
+    }
+
+    @Nested
+    class OfTheRegistryByADriverThatRewritesBatches extends RegistryStoreContract {
+
+        @Override
+        DataSource database() {
+            return rewritingBatches();
+        }
+
+    }
+
+    @Nested
+    class OfStates extends StatesContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
+        }
+
+    }
+
+    @Nested
+    class OfTheArbiter extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
+        }
+
+    }
+
+    @Nested
+    class OfTheRegistry extends RegistryStoreContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
+        }
+
+        @Test
+        void aCrashOfTheServerRefusesChangesAndLosesNoneThatWasTaken() {
+            JdbcRegistryStore store = new JdbcRegistryStore(postgres.database(),
+                    new DurableTables(DurableTables.PREFIX), "hub", Set.of(), Duration.ofSeconds(5));
+            store.save(7, List.of(row("a", 1, 1, 1, 0)), List.of());
+            postgres.kill();
+            assertThatExceptionOfType(NotStoredException.class)
+                .isThrownBy(() -> store.save(7, List.of(row("b", 1, 1, 1, 0)), List.of()));
+            postgres.restart();
+            await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .untilAsserted(() -> store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
+            assertThat(store.load(7)).extracting((row) -> row.key().value()).containsExactlyInAnyOrder("a", "c");
+        }
+
+    }
+
+}

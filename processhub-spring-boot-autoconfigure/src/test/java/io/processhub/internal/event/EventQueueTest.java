@@ -1,0 +1,70 @@
+package io.processhub.internal.event;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+@ExtendWith(OutputCaptureExtension.class)
+class EventQueueTest {
+
+    private final List<Integer> heard = new CopyOnWriteArrayList<>();
+
+    @Test
+    void aBlockedListenerIsLoggedWithItsStackAndLaterEventsFollowIt(CapturedOutput output) {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        try (EventQueue queue = new EventQueue("listeners", 3, Duration.ofMillis(200))) {
+            queue.add(release::join);
+            queue.add(() -> next.complete(null));
+            await().untilAsserted(() -> assertThat(output).contains("One of the listeners has been blocked",
+                    "CompletableFuture.join"));
+            assertThat(next).isNotDone();
+            release.complete(null);
+            assertThat(next).succeedsWithin(Duration.ofSeconds(30));
+        }
+    }
+
+    @Test
+    void whatSlowListenersHaveNoRoomForIsLeftOutAndCounted(CapturedOutput output) throws Exception {
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch release = new CountDownLatch(1);
+        try (EventQueue queue = new EventQueue("listeners", 3, Duration.ofHours(1))) {
+            queue.add(() -> {
+                begun.countDown();
+                awaitQuietly(release);
+            });
+            begun.await();
+            for (int i = 0; i < 10; i++) {
+                int number = i;
+                queue.add(() -> this.heard.add(number));
+            }
+            release.countDown();
+            await().untilAsserted(() -> assertThat(this.heard).containsExactly(0, 1, 2));
+            queue.add(() -> this.heard.add(99));
+            await().untilAsserted(() -> assertThat(this.heard).containsExactly(0, 1, 2, 99));
+        }
+        assertThat(output.toString().lines().filter((line) -> line.contains("listeners are too slow"))).hasSize(1);
+        assertThat(output).contains("listeners have missed 7 events");
+    }
+
+    private static void awaitQuietly(CountDownLatch latch) {
+        try {
+            latch.await();
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+}

@@ -1,0 +1,90 @@
+package io.processhub.internal.hazelcast;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import com.hazelcast.cluster.Address;
+import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class MemberPortProbeTest {
+
+    /** Somebody who says the same to everyone. */
+    private static ServerSocket somebody(String address, String word) throws IOException {
+        ServerSocket socket = new ServerSocket(0, 5, InetAddress.ofLiteral(address));
+        Thread.startVirtualThread(() -> {
+            while (!socket.isClosed()) {
+                try (Socket caller = socket.accept()) {
+                    caller.getOutputStream().write(word.getBytes(US_ASCII));
+                }
+                catch (IOException ex) {
+                    // the test is over
+                }
+            }
+        });
+        return socket;
+    }
+
+    private static Address address(ServerSocket socket) {
+        return new Address(socket.getInetAddress(), socket.getLocalPort());
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void whoSaysSomethingElseIsLeftOutAndNamedOnce(CapturedOutput output) throws IOException {
+        try (ServerSocket member = somebody("127.0.0.1", "HZC");
+                ServerSocket another = somebody("::1", "HZC");
+                ServerSocket stranger = somebody("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
+            Address absent = new Address("127.0.0.1", FreePorts.first(1));
+            List<Address> all = List.of(address(member), address(another), address(stranger), absent);
+            MemberPortProbe greeting = new MemberPortProbe();
+            assertThat(greeting.withoutStrangers(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
+                    address(another), absent);
+            assertThat(greeting.withoutStrangers(all, Duration.ZERO)).hasSize(3);
+            await().untilAsserted(
+                    () -> assertThat(output).containsOnlyOnce("on port " + stranger.getLocalPort() + " of 127.0.0.1"));
+        }
+    }
+
+    /** It is paused, and the only one. */
+    @Test
+    void aMemberThatKeepsSilentAtFirstIsWaitedForIfNoOtherAnswers() throws IOException {
+        List<Socket> unanswered = new CopyOnWriteArrayList<>();
+        try (ServerSocket member = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> {
+                while (!member.isClosed()) {
+                    try {
+                        Socket caller = member.accept();
+                        if (unanswered.size() < 2) {
+                            unanswered.add(caller);
+                        }
+                        else {
+                            caller.getOutputStream().write("HZC".getBytes(US_ASCII));
+                        }
+                    }
+                    catch (IOException ex) {
+                        // the test is over
+                    }
+                }
+            });
+            MemberPortProbe greeting = new MemberPortProbe(50);
+            assertThat(greeting.withoutStrangers(List.of(address(member)), Duration.ofSeconds(30)))
+                .containsExactly(address(member));
+            assertThat(unanswered).hasSize(2);
+        }
+    }
+
+}

@@ -1,0 +1,126 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.VotingMessage;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class DeliveryQueuesTest {
+
+    private final List<Sent> sent = new CopyOnWriteArrayList<>();
+
+    private final DeliveryQueues lanes = DeliveryQueues.to("node", (node, urgent, parcels) -> {
+        Sent delivery = new Sent(urgent, List.copyOf(parcels), new CompletableFuture<>());
+        this.sent.add(delivery);
+        return delivery.confirmation;
+    });
+
+    private record Sent(boolean urgent, List<Parcel> parcels, CompletableFuture<Boolean> confirmation) {
+
+        boolean carries(Message message) {
+            return this.parcels.stream().anyMatch((parcel) -> parcel.carries(message));
+        }
+
+    }
+
+    @Test
+    void aVoteDoesNotWaitForRows() {
+        Message rows = rows(1);
+        Message vote = vote(1);
+        List.of(rows, rows(2), vote).forEach(this::send);
+        assertThat(this.sent).hasSize(2);
+        assertThat(this.sent.getFirst().carries(rows)).isTrue();
+        assertThat(this.sent.getLast().carries(vote)).isTrue();
+        assertThat(this.sent).extracting(Sent::urgent).containsExactly(false, true);
+    }
+
+    @Test
+    void whatComesMeanwhileGoesTogetherAndInItsOrder() {
+        List<Message> messages = List.of(rows(1), rows(2), rows(3));
+        messages.forEach(this::send);
+        assertThat(this.sent).hasSize(1);
+        this.sent.getFirst().confirmation.complete(true);
+        assertThat(this.sent).hasSize(2);
+        List<Parcel> second = this.sent.getLast().parcels;
+        assertThat(second).hasSize(2);
+        assertThat(second.getFirst().carries(messages.get(1))).isTrue();
+        assertThat(second.getLast().carries(messages.get(2))).isTrue();
+    }
+
+    @Test
+    void whatNobodyConfirmsHoldsUpTheRestForAWhileOnly() {
+        List<Message> votes = List.of(vote(1), vote(2), vote(3));
+        send(votes.getFirst());
+        this.lanes.send(votes.stream().skip(1).map(Parcel::new).toList());
+        await().untilAsserted(() -> assertThat(this.sent).hasSize(2));
+        assertThat(this.sent.getFirst().confirmation).isCompletedExceptionally();
+        assertThat(this.sent.getLast().carries(votes.get(2))).isTrue();
+    }
+
+    @Test
+    void aDeliveryHasAllOfItsTimeThoughTheAlarmWasSetForAnEarlierOne() {
+        Duration patience = Duration.ofMillis(100);
+        DeliveryTimer timer = new DeliveryTimer(patience);
+        for (int round = 0; round < 3; round++) {
+            timer.watch(CompletableFuture.completedFuture(true));
+            long half = System.nanoTime() + patience.toNanos() / 2;
+            await().pollInterval(Duration.ofMillis(5)).until(() -> System.nanoTime() - half >= 0);
+            CompletableFuture<Boolean> lost = new CompletableFuture<>();
+            long began = System.nanoTime();
+            CompletableFuture<Long> waited = lost.handle((_, _) -> System.nanoTime() - began);
+            timer.watch(lost);
+            assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).matches((nanos) -> nanos >= patience.toNanos());
+            assertThat(lost.exceptionNow()).isInstanceOf(TimeoutException.class);
+        }
+    }
+
+    @Test
+    void aDeliveryIsNoLargerThanOtherTrafficCanWaitFor() {
+        List<Message> large = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            large.add(new Message.Goodbye(new MemberId("x".repeat(100_000))));
+        }
+        large.forEach(this::send);
+        this.sent.getFirst().confirmation.complete(true);
+        assertThat(this.sent.getLast().parcels).hasSize(3);
+    }
+
+    @Test
+    void aMessageThatCannotBecomeBytesHoldsUpNoOther() {
+        Claim claim = new Claim(new MemberId("a"), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        ChildSpec unwritten = ChildSpec.of("k", "worker", new Object());
+        send(new Message.Rows(List.of(new ChildRecord(unwritten, 1, 1, List.of(claim), 1, 0))));
+        assertThat(this.sent).isEmpty();
+        Message next = rows(1);
+        send(next);
+        assertThat(this.sent).singleElement().matches((delivery) -> delivery.carries(next));
+    }
+
+    private void send(Message message) {
+        this.lanes.send(List.of(new Parcel(message)));
+    }
+
+    private static Message rows(int number) {
+        return new Message.StartAnswer(number, Map.of(), List.of());
+    }
+
+    private static Message vote(int sequence) {
+        return new VotingMessage.GrantWithdrawal(new MemberId("member"), sequence, Map.of());
+    }
+
+}

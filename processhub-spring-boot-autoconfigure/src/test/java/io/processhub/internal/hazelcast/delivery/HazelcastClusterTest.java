@@ -1,0 +1,297 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent;
+import com.hazelcast.instance.BuildInfoProvider;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.version.MemberVersion;
+import io.processhub.ChildSpec;
+import io.processhub.MemberId;
+import io.processhub.internal.hazelcast.Members;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.VotingMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+class HazelcastClusterTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    /** What members say that start from now on. */
+    private int protocol = Message.PROTOCOL;
+
+    private final Members members = new Members(2, (config) -> {
+        config.getMemberAttributeConfig().setAttribute(HazelcastCluster.PROTOCOL, String.valueOf(this.protocol));
+        return config;
+    });
+
+    @AfterEach
+    void stop() {
+        this.members.close();
+    }
+
+    @Test
+    void theListenerHearsOfTheNodesAtOnceEldestFirst() {
+        Heard heard = open(this.members.get(1), "hub");
+        assertThat(heard.self()).isEqualTo(id(this.members.get(1)));
+        assertThat(heard.nodes()).containsExactly(id(this.members.get(0)), id(this.members.get(1)));
+    }
+
+    @Test
+    void nodesThatJoinComeLastAndThoseThatLeaveAreGone() {
+        Heard heard = open(this.members.get(1), "hub");
+        HazelcastInstance third = this.members.start();
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.nodes()).last().isEqualTo(id(third)));
+        assertThat(heard.nodes()).hasSize(3);
+        this.members.get(0).getLifecycleService().terminate();
+        await().atMost(SOON)
+            .untilAsserted(() -> assertThat(heard.nodes()).containsExactly(id(this.members.get(1)), id(third)));
+    }
+
+    @Test
+    void theProtocolIsThatOfTheEarliestVersionThatIsHere() {
+        Heard heard = open(this.members.get(0), "hub");
+        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+        this.protocol = Message.PROTOCOL + 1;
+        this.members.start();
+        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
+        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+        this.protocol = Message.PROTOCOL - 1;
+        HazelcastInstance earlier = this.members.start();
+        await().atMost(SOON).until(() -> heard.nodes().size() == 4);
+        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL - 1);
+        earlier.getLifecycleService().terminate();
+        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
+        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void anotherVersionOfHazelcastJoinsAndThatIsSaid(CapturedOutput output) {
+        Heard heard = open(this.members.get(0), "hub");
+        MemberVersion here = this.members.get(0).getCluster().getLocalMember().getVersion();
+        MemberVersion later = MemberVersion.of(here.getMajor(), here.getMinor(), here.getPatch() + 1);
+        System.setProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION, later.toString());
+        try {
+            this.members.start();
+        }
+        finally {
+            System.clearProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION);
+        }
+        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
+        assertThat(output)
+            .containsOnlyOnce("members run different versions of Hazelcast, [" + here + ", " + later + "]");
+    }
+
+    @Test
+    void messagesOfOneSenderArriveInTheirOrder() {
+        Heard heard = open(this.members.get(1), "hub");
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        int count = 20_000;
+        for (int i = 0; i < count; i++) {
+            sender.send(id(this.members.get(1)), answer(i));
+        }
+        await().atMost(SOON).until(() -> heard.messages.size() == count);
+        for (int i = 0; i < count; i++) {
+            assertThat(heard.messages.get(i)).isEqualTo(answer(i));
+        }
+    }
+
+    @Test
+    void aVoteArrivesWhileTheReceiverIsBusyWithSomethingElse() {
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        Heard heard = new Heard() {
+
+            @Override
+            public void received(Message message) {
+                if (!(message instanceof VotingMessage)) {
+                    release.join();
+                }
+                super.received(message);
+            }
+
+        };
+        new HazelcastCluster(this.members.get(1), "hub").open(heard);
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        Message vote = new VotingMessage.GrantWithdrawal(new MemberId("member"), 1, Map.of());
+        sender.send(id(this.members.get(1)), answer(1));
+        sender.send(id(this.members.get(1)), vote);
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(vote));
+        release.complete(true);
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(vote, answer(1)));
+    }
+
+    @Test
+    void messagesToThisNodeArriveToo() {
+        HazelcastInstance member = this.members.get(0);
+        Heard heard = new Heard();
+        HazelcastCluster cluster = new HazelcastCluster(member, "hub");
+        cluster.open(heard);
+        cluster.send(id(member), answer(1));
+        assertThat(heard.messages).containsExactly(answer(1));
+    }
+
+    @Test
+    void aLargeMessageArrivesWhole() {
+        Heard heard = open(this.members.get(1), "hub");
+        List<ChildSpec> specs = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            specs.add(ChildSpec.of("child-" + i, "type", null).metadata("tenant", "acme"));
+        }
+        Message message = new Message.StartChildren("node", 1, specs, 0);
+        new HazelcastCluster(this.members.get(0), "hub").send(id(this.members.get(1)), message);
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(message));
+    }
+
+    @Test
+    void messagesToANodeThatIsGoneAreDropped() {
+        HazelcastInstance gone = this.members.get(1);
+        String node = id(gone);
+        Heard heard = open(this.members.get(0), "hub");
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        sender.send(node, answer(1));
+        gone.getLifecycleService().terminate();
+        sender.send(node, answer(2));
+        await().atMost(SOON).until(() -> heard.nodes().size() == 1);
+        sender.send(node, answer(3));
+        sender.send("no node at all", answer(4));
+        assertThat(heard.messages).isEmpty();
+    }
+
+    @Test
+    void whatANodeHasNotTakenDoesNotGoToItsSuccessorAtTheSameAddress() throws Exception {
+        HazelcastInstance old = this.members.get(1);
+        CompletableFuture<Message> taken = new CompletableFuture<>();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        new HazelcastCluster(old, "hub").open(new Heard() {
+
+            @Override
+            public void received(Message message) {
+                taken.complete(message);
+                release.join();
+            }
+
+        });
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        sender.send(id(old), answer(1));
+        assertThat(taken.get(30, TimeUnit.SECONDS)).isEqualTo(answer(1));
+        InetSocketAddress address = old.getCluster().getLocalMember().getSocketAddress();
+        old.getLifecycleService().terminate();
+        Heard heard = new Heard();
+        this.members.hearFromTheStart(Delivery.address("hub"), heard);
+        HazelcastInstance successor = this.members.start();
+        assertThat(successor.getCluster().getLocalMember().getSocketAddress()).isEqualTo(address);
+        await().atMost(SOON).until(sender::isIdle);
+        sender.send(id(successor), answer(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).last().isEqualTo(answer(2)));
+        release.complete(true);
+        assertThat(heard.messages).hasSize(1);
+    }
+
+    @Test
+    void messagesToAHubThatDoesNotRunThereAreDroppedAndLaterOnesArrive() {
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        sender.send(id(this.members.get(1)), answer(1));
+        Heard other = open(this.members.get(1), "other hub");
+        new HazelcastCluster(this.members.get(0), "other hub").send(id(this.members.get(1)), answer(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(other.messages).containsExactly(answer(2)));
+        Heard heard = open(this.members.get(1), "hub");
+        sender.send(id(this.members.get(1)), answer(3));
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).last().isEqualTo(answer(3)));
+    }
+
+    @Test
+    void whoeverSendsToNobodyIsTold() {
+        Heard heard = open(this.members.get(0), "hub");
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        sender.send(id(this.members.get(1)), answer(1));
+        await().atMost(SOON).untilAsserted(() -> assertThat(heard.undelivered).containsExactly(answer(1)));
+        assertThat(heard.absent).containsExactly(id(this.members.get(1)));
+        sender.send("no node at all", answer(2));
+        assertThat(heard.undelivered).containsExactly(answer(1), answer(2));
+        assertThat(heard.absent).hasSize(1);
+    }
+
+    @Test
+    void aHubIdIsGivenOncePerInstance() {
+        open(this.members.get(0), "hub");
+        assertThatIllegalStateException().isThrownBy(() -> open(this.members.get(0), "hub"))
+            .withMessageContaining("hub-id: 'hub'");
+        open(this.members.get(0), "other hub");
+    }
+
+    @Test
+    void aClosedClusterHearsNothing() {
+        Heard heard = new Heard();
+        HazelcastCluster cluster = new HazelcastCluster(this.members.get(0), "hub");
+        cluster.open(heard);
+        cluster.close();
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(1), "hub");
+        sender.send(id(this.members.get(0)), answer(1));
+        Heard next = open(this.members.get(0), "hub");
+        sender.send(id(this.members.get(0)), answer(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(next.messages).last().isEqualTo(answer(2)));
+        this.members.get(0).getLifecycleService().terminate();
+        cluster.close();
+        assertThat(heard.messages).isEmpty();
+        assertThat(heard.ends).isEmpty();
+    }
+
+    @Test
+    void theEndOfTheInstanceIsToldOnce() {
+        Heard heard = open(this.members.get(0), "hub");
+        this.members.get(0).getLifecycleService().terminate();
+        assertThat(heard.ends).containsExactly("Hazelcast has shut down");
+    }
+
+    @Test
+    void aMergeThatFailedIsTheEndOfTheInstance() {
+        Heard heard = open(this.members.get(0), "hub");
+        ((HazelcastInstanceProxy) this.members.get(0)).getOriginal()
+            .getLifecycleService()
+            .fireLifecycleEvent(LifecycleEvent.LifecycleState.MERGE_FAILED);
+        await().atMost(SOON)
+            .untilAsserted(() -> assertThat(heard.ends)
+                .containsExactly("Hazelcast could not merge with the rest of the cluster after a split"));
+    }
+
+    @Test
+    void theAddressIsHostAndPort() {
+        assertThat(new HazelcastCluster(this.members.get(0), "hub").address())
+            .isEqualTo("127.0.0.1:" + this.members.settings.port());
+    }
+
+    private static Heard open(HazelcastInstance member, String hubId) {
+        Heard heard = new Heard();
+        new HazelcastCluster(member, hubId).open(heard);
+        return heard;
+    }
+
+    private static Message answer(int number) {
+        return (number % 2 == 0) ? new Message.StartAnswer(number, Map.of(), List.of())
+                : new Message.Goodbye(new MemberId("member-" + number));
+    }
+
+    private static String id(HazelcastInstance member) {
+        Member local = member.getCluster().getLocalMember();
+        return local.getUuid().toString();
+    }
+
+}

@@ -1,0 +1,124 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.hazelcast.wire.StateCommand;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** How commands to states share operations. */
+@NullUnmarked
+class StateQueueTest {
+
+    private final List<List<StateCommand>> batches = new CopyOnWriteArrayList<>();
+
+    private final List<CompletableFuture<Map<ChildKey, StoredState>>> answers = new CopyOnWriteArrayList<>();
+
+    private final StateQueue queue = queue(Duration.ofMinutes(1));
+
+    private StateQueue queue(Duration patience) {
+        return new StateQueue(patience, (commands) -> {
+            this.batches.add(commands);
+            CompletableFuture<Map<ChildKey, StoredState>> answer = new CompletableFuture<>();
+            this.answers.add(answer);
+            return answer;
+        });
+    }
+
+    private static StateCommand save(String child, int size) {
+        return new StateCommand.Save(ChildKey.of(child), new StoredState(7, 1, 1, new byte[size]));
+    }
+
+    private static StateCommand save(String child) {
+        return save(child, 10);
+    }
+
+    private void answer(int batch) {
+        Map<ChildKey, StoredState> states = new HashMap<>();
+        this.batches.get(batch).forEach((command) -> states.put(command.key(), command.apply(null)));
+        this.answers.get(batch).complete(states);
+    }
+
+    @Test
+    void whatComesWhileOneIsOnItsWayGoesTogether() {
+        CompletableFuture<StoredState> first = this.queue.send(save("a"));
+        CompletableFuture<StoredState> second = this.queue.send(save("b"));
+        CompletableFuture<StoredState> third = this.queue.send(save("c"));
+        assertThat(this.batches).hasSize(1);
+        answer(0);
+        assertThat(first).isCompleted();
+        assertThat(second).isNotDone();
+        assertThat(this.batches.stream().map(List::size)).containsExactly(1, 2);
+        answer(1);
+        assertThat(second).isCompleted();
+        assertThat(third).isCompleted();
+        this.queue.send(save("d"));
+        assertThat(this.batches).hasSize(3);
+    }
+
+    @Test
+    void aBatchWhoseAnswerIsLostHoldsTheNextUpForAWhileOnly() {
+        StateQueue impatient = queue(Duration.ofMillis(100));
+        CompletableFuture<StoredState> first = impatient.send(save("a"));
+        CompletableFuture<StoredState> second = impatient.send(save("b"));
+        assertThat(this.batches.getFirst()).hasSize(1);
+        await().until(() -> this.answers.size() == 2);
+        answer(1);
+        await().until(second::isDone);
+        assertThat(first).isNotDone();
+        answer(0);
+        assertThat(first).isCompleted();
+        assertThat(this.batches).hasSize(2);
+    }
+
+    @Test
+    void commandsToOneChildGoOneAfterTheOther() {
+        this.queue.send(save("a"));
+        StateCommand forget = new StateCommand.Forget(ChildKey.of("b"), 1);
+        CompletableFuture<StoredState> saved = this.queue.send(save("b"));
+        CompletableFuture<StoredState> forgotten = this.queue.send(forget);
+        answer(0);
+        answer(1);
+        assertThat(saved.join()).isNotNull();
+        assertThat(this.batches.getLast()).containsExactly(forget);
+        answer(2);
+        assertThat(forgotten.join()).isNull();
+    }
+
+    @Test
+    void largeStatesDoNotShareAnOperation() {
+        this.queue.send(save("a"));
+        for (int i = 0; i < 6; i++) {
+            this.queue.send(save("large-" + i, 100_000));
+        }
+        answer(0);
+        answer(1);
+        answer(2);
+        assertThat(this.batches.stream().map(List::size)).containsExactly(1, 3, 3);
+    }
+
+    @Test
+    void oneThatFailsDoesNotTakeOthersWithIt() {
+        this.queue.send(save("a"));
+        CompletableFuture<StoredState> good = this.queue.send(save("good"));
+        CompletableFuture<StoredState> bad = this.queue.send(save("bad"));
+        answer(0);
+        this.answers.get(1).completeExceptionally(new IllegalStateException("one of them"));
+        assertThat(this.batches.stream().map(List::size)).containsExactly(1, 2, 1, 1);
+        answer(2);
+        this.answers.get(3).completeExceptionally(new IllegalStateException("bad"));
+        assertThat(good).isCompleted();
+        assertThat(bad).isCompletedExceptionally();
+    }
+
+}

@@ -1,0 +1,142 @@
+package io.processhub.internal.hazelcast.wire;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import com.hazelcast.nio.serialization.HazelcastSerializationException;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.LongRun;
+import io.processhub.MemberId;
+import io.processhub.Placement;
+import io.processhub.Role;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class WireFormatTest {
+
+    private record Count(long value) {
+    }
+
+    private record Text(String value) {
+    }
+
+    /** A record of this version. */
+    private record Today(String name, Text part) {
+    }
+
+    /** The same one in a later version. */
+    private record Tomorrow(String name, MoreText part, int count, boolean flag, String text, @Nullable String note,
+            List<Long> numbers, Map<String, Long> byName, Placement placement, @Nullable Text more) {
+    }
+
+    private record MoreText(String value, long size) {
+    }
+
+    @Test
+    void everythingComesBackAsItWas() {
+        Seeds.play(5, (seed) -> {
+            WireSamples samples = new WireSamples(seed, false);
+            for (int i = 0; i < LongRun.size(10, 50); i++) {
+                for (Class<?> kind : WireSamples.kinds()) {
+                    Object value = samples.of(kind);
+                    Object back = WireSamples.read(kind, WireSamples.bytes(value));
+                    assertThat(WireSamples.tree(back)).isEqualTo(WireSamples.tree(value));
+                }
+            }
+        });
+    }
+
+    @Test
+    void aMemberSkipsFieldsThatItDoesNotKnow() {
+        Tomorrow later = new Tomorrow("a", new MoreText("b", 7), 1, true, "c", "d", List.of(1L), Map.of("e", 2L),
+                Placement.ANYWHERE, new Text("f"));
+        assertThat(Wire.value(Today.class, Wire.bytes(Tomorrow.class, later))).isEqualTo(new Today("a", new Text("b")));
+    }
+
+    @Test
+    void fieldsThatAnEarlierVersionDoesNotSendAreEmpty() {
+        Today earlier = new Today("a", new Text("b"));
+        assertThat(Wire.value(Tomorrow.class, Wire.bytes(Today.class, earlier))).isEqualTo(new Tomorrow("a",
+                new MoreText("b", 0), 0, false, "", null, List.of(), Map.of(), Placement.ANYWHERE, null));
+    }
+
+    @Test
+    void aKindThatOnlyLaterVersionsKnowIsRefusedWithItsNumber() {
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.value(RegistryCommand.class, new byte[] { (byte) 199, 1 }))
+            .withMessageContaining("RegistryCommand number 199, which only later versions know");
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.value(Message.class,
+                    Wire.bytes(RegistryCommand.class, RegistryCommand.read(ChildSpec.of("a", "type", null).key()))))
+            .withMessageContaining("Message number");
+    }
+
+    @Test
+    void noSizeIsBelievedThatIsGreaterThanWhatIsThere() {
+        byte[] list = { 12, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.value(Message.Rows.class, list))
+            .withMessageContaining("expected: at most 2");
+        assertThatExceptionOfType(HazelcastSerializationException.class)
+            .isThrownBy(() -> Wire.value(Message.Rows.class, new byte[] { 120, 0 }))
+            .withMessageContaining("size 119 (expected: at most 1)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = { 0, 1, -1, 63, 64, -64, -65, 127, 128, 1L << 32, 1L << 54, 1L << 55, -1L << 55, 1L << 56,
+            Long.MAX_VALUE, Long.MIN_VALUE })
+    void numbersComeBackAsTheyWere(long number) {
+        assertThat(Wire.value(Count.class, Wire.bytes(Count.class, new Count(number))).value()).isEqualTo(number);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 0, 60, 61, 62, 63, 64, 1000, 50_000 })
+    void textMayHaveAnyLength(int length) {
+        Text text = new Text("ä😀".repeat(length) + "x".repeat(length % 2));
+        assertThat(Wire.value(Text.class, Wire.bytes(Text.class, text))).isEqualTo(text);
+    }
+
+    @Test
+    void rowsShareTheirMemberIdsAndEmptyParts() {
+        ChildRecord row = new RegistryCommand.Create(ChildSpec.of("a", "type", null), 1, new MemberId("m"), Role.ACTIVE,
+                1, false)
+            .apply(null);
+        byte[] bytes = Wire.bytes(ChildRecord.class, row);
+        ChildRecord one = Wire.value(ChildRecord.class, bytes);
+        ChildRecord other = Wire.value(ChildRecord.class, bytes);
+        assertThat(one.claims().getFirst().member()).isSameAs(other.claims().getFirst().member());
+        assertThat(one.spec().type()).isSameAs(other.spec().type());
+        assertThat(one.spec().tags()).isSameAs(other.spec().tags());
+        assertThat(one.spec().metadata()).isSameAs(other.spec().metadata());
+        assertThat(one.spec().placement()).isSameAs(other.spec().placement());
+        assertThat(one.spec().shutdown()).isSameAs(other.spec().shutdown());
+    }
+
+    @Test
+    void whatOnlyBeginsLikeTheUsualComesBackAsItWas() {
+        ChildSpec spec = new ChildSpec(ChildKey.of("a"), "type", new Json("null "), Set.of(), Map.of(), null,
+                ChildSpec.DEFAULT_SHUTDOWN.plusNanos(1), new Placement(Map.of(), List.of("m")));
+        assertThat(Wire.value(ChildSpec.class, Wire.bytes(ChildSpec.class, spec))).isEqualTo(spec);
+    }
+
+    @Test
+    void argumentsMustBeJson() {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> Wire.bytes(ChildSpec.class, ChildSpec.of("a", "type", 42)))
+            .withMessageContaining("args: java.lang.Integer");
+    }
+
+}

@@ -1,0 +1,251 @@
+package io.processhub.internal.hazelcast.wire;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.Json;
+import io.processhub.MemberId;
+import io.processhub.RestartPolicy;
+import io.processhub.internal.hazelcast.WireContents;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.NullUnmarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values of everything that members send each other, made from a seed as their records
+ * are declared.
+ */
+@NullUnmarked
+final class WireSamples {
+
+    private static final List<Class<?>> FAMILIES = List.of(Message.class, RegistryCommand.class, StateCommand.class,
+            ChildError.class);
+
+    /** Records that travel as text. */
+    private static final Set<Class<?>> TEXTS = Set.of(ChildKey.class, MemberId.class, Json.class);
+
+    private final Random random;
+
+    /** Whether nothing is null or without elements. */
+    private final boolean full;
+
+    WireSamples(long seed, boolean full) {
+        this.random = new Random(seed);
+        this.full = full;
+    }
+
+    /** Everything that is sent by itself. */
+    static List<Class<?>> kinds() {
+        return Stream
+            .<Stream<Class<?>>>of(FAMILIES.stream().flatMap(WireSamples::kinds), Stream.of(StoredState.class),
+                    WireContents.all())
+            .<Class<?>>flatMap((some) -> some)
+            .toList();
+    }
+
+    /** A value as it is sent: with the number of its kind, if it has one. */
+    static byte[] bytes(Object value) {
+        return Wire.bytes(sentAs(value.getClass()), value);
+    }
+
+    /** What {@link #bytes} made of a value of this type. */
+    static Object read(Class<?> type, byte[] bytes) {
+        return Wire.value(sentAs(type), bytes);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Class<Object> sentAs(Class<?> type) {
+        return (Class<Object>) FAMILIES.stream()
+            .filter((family) -> family.isAssignableFrom(type))
+            .findFirst()
+            .orElse((Class) type);
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return type.isSealed() ? Arrays.stream(type.getPermittedSubclasses()).flatMap(WireSamples::kinds)
+                : Stream.of(type);
+    }
+
+    /** All records of which it consists, by name. */
+    static Map<String, Class<?>> records() {
+        Set<Class<?>> found = new HashSet<>();
+        kinds().forEach((kind) -> addRecords(kind, found));
+        Map<String, Class<?>> byName = new TreeMap<>();
+        found.forEach((type) -> byName.put(name(type), type));
+        return byName;
+    }
+
+    private static void addRecords(Type type, Set<Class<?>> found) {
+        if (type instanceof ParameterizedType generic) {
+            Arrays.stream(generic.getActualTypeArguments()).forEach((part) -> addRecords(part, found));
+        }
+        else if (type instanceof Class<?> family && family.isSealed()) {
+            kinds(family).forEach((kind) -> addRecords(kind, found));
+        }
+        else if (type instanceof Class<?> known && known.isRecord() && !TEXTS.contains(known) && found.add(known)) {
+            Arrays.stream(known.getRecordComponents())
+                .forEach((component) -> addRecords(component.getGenericType(), found));
+        }
+    }
+
+    /** Name that stays if the class moves to another package. */
+    static String name(Class<?> type) {
+        return type.getName().substring(type.getPackageName().length() + 1);
+    }
+
+    /** A value of a type. */
+    Object of(Type type) {
+        return switch (type) {
+            case ParameterizedType generic ->
+                collection((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+            case Class<?> known when known == boolean.class -> this.full || this.random.nextBoolean();
+            case Class<?> known when known == int.class -> 1 + this.random.nextInt(1000);
+            case Class<?> known when known == long.class || known == Long.class ->
+                this.full ? this.random.nextLong(1, 1L << 53) : this.random.nextLong() >> this.random.nextInt(64);
+            case Class<?> known when known == double.class -> 0.5 + this.random.nextDouble() / 2;
+            case Class<?> known when known == byte[].class -> text().getBytes(StandardCharsets.UTF_8);
+            case Class<?> known when known == String.class -> text();
+            case Class<?> known when known == Object.class -> new Json('"' + text() + '"');
+            case Class<?> known when known == Duration.class -> Duration.ofNanos(1 + this.random.nextLong(1L << 50));
+            case Class<?> known when known == RestartPolicy.Backoff.class ->
+                new RestartPolicy.Backoff(Duration.ofMillis(this.random.nextInt(1000)), 1 + this.random.nextDouble(),
+                        Duration.ofSeconds(1 + this.random.nextInt(1000)), this.random.nextDouble());
+            case Class<?> known when known.isEnum() -> any(List.of(known.getEnumConstants()));
+            case Class<?> known when known.isSealed() -> of(any(kinds(known).toList()));
+            case Class<?> known -> record(known);
+            default -> throw new IllegalArgumentException(type.toString());
+        };
+    }
+
+    private <T> T any(List<T> some) {
+        return some.get(this.random.nextInt(some.size()));
+    }
+
+    private String text() {
+        return this.random.ints(1 + this.random.nextInt(20), 33, 0x2FF)
+            .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+            .toString();
+    }
+
+    private Object collection(Class<?> type, Type[] parts) {
+        List<Object> elements = IntStream.range(0, this.full ? 2 : this.random.nextInt(4))
+            .mapToObj((i) -> of(parts[0]))
+            .toList();
+        if (type == List.class) {
+            return elements;
+        }
+        if (type == Set.class) {
+            return new LinkedHashSet<>(elements);
+        }
+        Map<Object, Object> map = new LinkedHashMap<>();
+        elements.forEach((key) -> map.put(key, of(parts[1])));
+        return map;
+    }
+
+    private Object record(Class<?> type) {
+        RecordComponent[] components = type.getRecordComponents();
+        Object[] values = Arrays.stream(components).map(this::part).toArray();
+        try {
+            Constructor<?> constructor = type.getDeclaredConstructor(
+                    Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
+            constructor.setAccessible(true);
+            return constructor.newInstance(values);
+        }
+        catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException(type + " of " + Arrays.toString(values), ex);
+        }
+    }
+
+    private Object part(RecordComponent component) {
+        boolean absent = component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !this.full
+                && this.random.nextBoolean();
+        return absent ? null : of(component.getGenericType());
+    }
+
+    /**
+     * A value as text, lists and maps, which can be written down: comparable with one
+     * that has more fields.
+     */
+    static Object tree(Object value) {
+        return switch (value) {
+            case null -> "null";
+            case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+            case Set<?> set -> set.stream().map(WireSamples::tree).sorted().toList();
+            case Collection<?> list -> list.stream().map(WireSamples::tree).toList();
+            case Map<?, ?> map -> {
+                Map<String, Object> tree = new TreeMap<>();
+                map.forEach((key, part) -> tree.put(key.toString(), tree(part)));
+                yield tree;
+            }
+            case Record record when !TEXTS.contains(record.getClass()) -> {
+                Map<String, Object> tree = new LinkedHashMap<>();
+                tree.put("", name(record.getClass()));
+                for (RecordComponent component : record.getClass().getRecordComponents()) {
+                    tree.put(component.getName(), tree(part(record, component)));
+                }
+                yield tree;
+            }
+            default -> value.toString();
+        };
+    }
+
+    private static Object part(Record record, RecordComponent component) {
+        try {
+            component.getAccessor().setAccessible(true);
+            return component.getAccessor().invoke(record);
+        }
+        catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    /** Every field that a tree has, with the name of its record. */
+    static void addFields(Object tree, Collection<String> fields) {
+        if (tree instanceof List<?> list) {
+            list.forEach((part) -> addFields(part, fields));
+        }
+        else if (tree instanceof Map<?, ?> map) {
+            map.forEach((name, part) -> {
+                fields.add(map.get("") + "." + name);
+                addFields(part, fields);
+            });
+        }
+    }
+
+    /** Whether a value is what was written down, but for fields that have come since. */
+    static boolean isStill(Object written, Object read) {
+        if (written instanceof Map<?, ?> before && read instanceof Map<?, ?> after) {
+            return (before.containsKey("") || before.size() == after.size()) && before.entrySet()
+                .stream()
+                .allMatch((part) -> after.containsKey(part.getKey())
+                        && isStill(part.getValue(), after.get(part.getKey())));
+        }
+        if (written instanceof List<?> before && read instanceof List<?> after) {
+            return before.size() == after.size()
+                    && IntStream.range(0, before.size()).allMatch((i) -> isStill(before.get(i), after.get(i)));
+        }
+        return written.equals(read);
+    }
+
+}

@@ -1,0 +1,77 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.Handover;
+import io.processhub.MessageReceiver;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A child that counts its calls and keeps the count. Every other one asks again and again
+ * whether it may go on, the others sleep.
+ */
+final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, MessageReceiver<String> {
+
+    private static final Duration PAUSE = Duration.ofMillis(Math.max(50, Customers.BETWEEN_CALLS.toMillis() / 4));
+
+    private final Counts counts;
+
+    private final Object place;
+
+    private final Workers workers;
+
+    private final CompletableFuture<ChildContext<?>> context = new CompletableFuture<>();
+
+    private long count;
+
+    private Counter(Counts counts, Object place, Workers workers) {
+        this.counts = counts;
+        this.place = place;
+        this.workers = workers;
+    }
+
+    /** Workers of a member whose children of type "counter" are counted together. */
+    static Workers workers(Counts counts, Object place) {
+        Workers workers = new Workers();
+        return workers.withBean("counter", () -> new Counter(counts, place, workers));
+    }
+
+    @Override
+    public void run(ChildContext<@Nullable Object> child) throws Exception {
+        this.workers.during(child, () -> {
+            this.context.complete(child);
+            if (child.key().hashCode() % 2 == 0) {
+                Thread.sleep(Long.MAX_VALUE);
+            }
+            while (this.counts.mayGoOn(this.place, child)) {
+                child.sleep(PAUSE);
+            }
+        });
+    }
+
+    /** Answers the count, which is kept soon. */
+    @Override
+    public synchronized Object receive(String message) {
+        ChildContext<?> child = this.context.join();
+        if (this.counts.mayGoOn(this.place, child)) {
+            this.counts.countsOn(this.place, child, this.count);
+        }
+        this.count++;
+        child.checkpoint(this.count);
+        return this.count;
+    }
+
+    @Override
+    public synchronized Long exportState() {
+        return this.count;
+    }
+
+    @Override
+    public synchronized void importState(Long state) {
+        this.count = state;
+    }
+
+}

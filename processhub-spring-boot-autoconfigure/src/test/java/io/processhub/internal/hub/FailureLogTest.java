@@ -1,0 +1,35 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+@ExtendWith(OutputCaptureExtension.class)
+class FailureLogTest {
+
+    @Test
+    void whatFailsAgainAndAgainIsToldEveryTenSeconds(CapturedOutput output) {
+        AtomicLong now = new AtomicLong();
+        FailureLog log = new FailureLog("feeds", now::get);
+        for (int i = 0; i < 2000; i++) {
+            log.add(new Effect.Report("the migration strategy failed", new IllegalStateException("attempt " + i)));
+            now.addAndGet(Duration.ofMillis(10).toNanos());
+        }
+        log.add(new Effect.Report("a timer failed", new IllegalStateException("another one")));
+        assertThat(output.getOut().lines().filter((line) -> line.contains("hub feeds: "))).satisfiesExactly(
+                (line) -> assertThat(line).endsWith("hub feeds: the migration strategy failed; it goes on"),
+                (line) -> assertThat(line)
+                    .endsWith("the migration strategy failed, 999 times since it was told last; it goes on"),
+                (line) -> assertThat(line).endsWith("hub feeds: a timer failed; it goes on"));
+        assertThat(output).contains("attempt 0", "attempt 1000", "another one").doesNotContain("attempt 1001");
+    }
+
+}

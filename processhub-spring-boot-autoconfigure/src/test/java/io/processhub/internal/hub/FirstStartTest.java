@@ -1,0 +1,109 @@
+package io.processhub.internal.hub;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.internal.hub.TestHubs.TestMember;
+import io.processhub.internal.source.FirstStart;
+import io.processhub.partition.StaticQuorum;
+import io.processhub.runtime.RegistryStore;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Children of the configuration, some of which somebody has stopped. */
+@NullUnmarked
+@ExtendWith(OutputCaptureExtension.class)
+class FirstStartTest {
+
+    private final Set<ChildKey> stopped = ConcurrentHashMap.newKeySet();
+
+    /** Knows what was stopped, and nothing else. */
+    private final class Memory implements RegistryStore {
+
+        @Override
+        public List<ChildRecord> load(int bucket) {
+            return List.of();
+        }
+
+        @Override
+        public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Set<ChildKey> stopped(Collection<ChildKey> keys) {
+            return keys.stream().filter(FirstStartTest.this.stopped::contains).collect(Collectors.toSet());
+        }
+
+    }
+
+    private void begin(TestMember member, String... ids) {
+        new FirstStart(member.hub, member.hub.run().requests()::startListed, specs(ids), new Memory()).begin();
+    }
+
+    private static List<ChildSpec> specs(String... ids) {
+        return Stream.of(ids).map((id) -> ChildSpec.of(id, "idle", null)).toList();
+    }
+
+    @Test
+    void whatIsStoppedAfterTheStoreWasAskedStaysStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a", "b")).join().orThrow();
+            member.template.stop("b").join().orThrow();
+            begin(member, "a", "b", "c");
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 exist already, 1 stay stopped"));
+            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
+        }
+    }
+
+    @Test
+    void withoutAStoreWhatWasStoppedStartsWithTheNextMember(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a")).join().orThrow();
+            member.template.stop("a").join().orThrow();
+            new FirstStart(member.hub, member.hub.run().requests()::startListed, specs("a"), null).begin();
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 exist already"));
+            assertThat(hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
+        }
+    }
+
+    @Test
+    void whatIsStoppedWhileAMemberWaitsForItsQuorumStaysStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
+            TestMember first = hubs.join();
+            begin(first, "a", "b", "c");
+            await().untilAsserted(() -> assertThat(output).contains("processhub.children: 3 wait for a quorum"));
+            this.stopped.add(ChildKey.of("b"));
+            hubs.join();
+            await().untilAsserted(() -> assertThat(output).contains("2 started, 0 exist already, 1 stay stopped"));
+            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
+        }
+    }
+
+    @Test
+    void nothingIsStartedIfAllWereStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            this.stopped.add(ChildKey.of("a"));
+            begin(hubs.join(), "a");
+            await().untilAsserted(() -> assertThat(output).contains("0 started, 0 exist already, 1 stay stopped"));
+            assertThat(hubs.running()).isEmpty();
+        }
+    }
+
+}

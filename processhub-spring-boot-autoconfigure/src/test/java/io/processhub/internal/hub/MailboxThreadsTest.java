@@ -1,0 +1,85 @@
+package io.processhub.internal.hub;
+
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.MessageReceiver;
+import io.processhub.internal.child.CallReplies;
+import io.processhub.internal.child.CallResult;
+import io.processhub.internal.child.ChildMailbox;
+import io.processhub.internal.child.ChildThread;
+import io.processhub.internal.child.ExecutionMonitor;
+import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.child.IncomingArguments;
+import io.processhub.internal.child.IncomingCall;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.type.ChildMethods;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.core.ResolvableType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Threads that carry out calls, and end where nobody expects it. */
+class MailboxThreadsTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final MemberId CALLER = new MemberId("caller");
+
+    private final Queue<Long> answered = new ConcurrentLinkedQueue<>();
+
+    private final CallReplies replies = new CallReplies() {
+
+        @Override
+        public void taken(ChildKey key, long batch, boolean inTurn) {
+        }
+
+        @Override
+        public void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason) {
+        }
+
+        @Override
+        public void answered(ChildKey key, long number, CallResult outcome) {
+            MailboxThreadsTest.this.answered.add(number);
+        }
+
+    };
+
+    private IncomingCall call(long number) {
+        return new IncomingCall(CALLER, KEY, number, 1, ChildMethods.RECEIVE,
+                IncomingArguments.of(new Object[] { "hello" }, new Type[] { Object.class }, ValueJson.PLAIN, true),
+                System.nanoTime() + 60_000_000_000L, this.replies, Map.of());
+    }
+
+    @Test
+    void aThreadThatEndsBeforeItsCallDoesNotKeepTheOthersFromBeingCarriedOut() {
+        AtomicBoolean scarce = new AtomicBoolean(true);
+        ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
+                Thread.ofVirtual().factory(), () -> true, () -> {
+                }, (theirs) -> {
+                }, (calls) -> {
+                }, (call) -> {
+                    if (scarce.getAndSet(false)) {
+                        throw new IllegalStateException("for the first call");
+                    }
+                    return null;
+                });
+        MessageReceiver<Object> bean = (message) -> null;
+        mailbox.open(bean, ChildMethods.of(ResolvableType.forInstance(bean)));
+        assertThat(mailbox.offer(List.of(call(1), call(2)))).isTrue();
+        await().until(() -> this.answered.contains(2L));
+        assertThat(mailbox.offer(List.of(call(3)))).isTrue();
+        await().until(() -> this.answered.contains(3L));
+    }
+
+}

@@ -1,0 +1,96 @@
+package io.processhub.internal.hub;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.LongRun;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.autoconfigure.TestJvm;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.redundancy.Singularity;
+import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * What {@link HeldUpMemberTest} brings about on purpose, left to chance in a real JVM: it
+ * is stopped for longer than its lease, takes breath, and is stopped again, while its
+ * children are called.
+ */
+@Tag("long")
+class PausedJvmTest {
+
+    private static final int TIMES = LongRun.size(3, 100);
+
+    private static final int CHILDREN = 300;
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    private static final String TWO_PAUSES = "for i in 1 2; do kill -STOP $0; sleep 1.3; kill -CONT $0; sleep 0.04; done";
+
+    private final Customers customers = new Customers();
+
+    @Test
+    void allChildrenAnswerAgainEachTime(@TempDir Path directory) throws Exception {
+        int port = FreePorts.first(RestlessHubs.PORTS);
+        try (RestlessHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
+            ProcessHubTemplate caller = hubs.join().template;
+            hubs.join();
+            Process paused = TestJvm.start(Paused.class, List.of(), List.of(), directory.resolve("log"),
+                    List.of(String.valueOf(port)));
+            try {
+                await().atMost(Duration.ofMinutes(2))
+                    .until(() -> caller.quorum().held() && caller.quorum().visible() == 3);
+                this.customers.start(caller, CHILDREN, SOON).join().orThrow();
+                clock.scheduleWithFixedDelay(() -> this.customers.call(caller), 0, 200, TimeUnit.MILLISECONDS);
+                for (int i = 0; i < TIMES; i++) {
+                    await("the other JVM has its share").atMost(Duration.ofMinutes(2))
+                        .until(() -> hubs.members()
+                            .stream()
+                            .mapToInt((member) -> member.workers.running().size())
+                            .sum() < CHILDREN * 4 / 5);
+                    assertThat(
+                            new ProcessBuilder("sh", "-ec", TWO_PAUSES, String.valueOf(paused.pid())).start().waitFor())
+                        .isZero();
+                    awaitAnswers(caller);
+                }
+                System.out.println("Figures of " + TIMES + " double pauses: " + this.customers.answers() + " answers");
+            }
+            finally {
+                paused.destroyForcibly();
+            }
+        }
+    }
+
+    private void awaitAnswers(ProcessHubTemplate caller) {
+        await().atMost(SOON)
+            .untilAsserted(
+                    () -> assertThat(this.customers.counts(caller, this.customers.running(), Duration.ofSeconds(2)))
+                        .hasSize(CHILDREN));
+    }
+
+    private static RestlessHubs hubs(int port) {
+        return new RestlessHubs(new Singularity(), new MajorityQuorum(3, true), port);
+    }
+
+    /** The third member. It ends with the JVM of the test, which holds its input open. */
+    static final class Paused {
+
+        public static void main(String[] args) throws Exception {
+            try (RestlessHubs hubs = hubs(Integer.parseInt(args[0]))) {
+                hubs.join();
+                System.in.readAllBytes();
+            }
+        }
+
+    }
+
+}

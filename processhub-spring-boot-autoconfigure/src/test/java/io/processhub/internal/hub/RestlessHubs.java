@@ -1,0 +1,203 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ServerSocketEndpointConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
+import io.processhub.ChildKey;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.RedundancyStrategy;
+import io.processhub.RestartPolicy;
+import io.processhub.coordination.HubSettings;
+import io.processhub.coordination.LeaseSettings;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.durability.Databases;
+import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.StateKeeping;
+import io.processhub.migration.ColdSwap;
+import io.processhub.synchronization.PubSub;
+import io.processhub.test.FreePorts;
+
+/**
+ * Members of one hub in this JVM that can be held up, killed, told to leave, and joined
+ * by others, while their children count.
+ */
+final class RestlessHubs implements AutoCloseable {
+
+    private static final String HUB = "restless";
+
+    static final int PORTS = 10;
+
+    private static final Pattern CHILD = Pattern.compile("\\bc\\d+\\b");
+
+    private final HubSettings settings;
+
+    private final HazelcastSettings hazelcast;
+
+    private final Supplier<Arbiter> arbiter;
+
+    private final Counts counts = new Counts();
+
+    private final List<RestlessMember> members = new CopyOnWriteArrayList<>();
+
+    private final Queue<Integer> portsOfKilled = new ArrayDeque<>();
+
+    RestlessHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
+        this(redundancy, tolerance, FreePorts.first(PORTS));
+    }
+
+    /** Those of another JVM that names the same first port are in the same cluster. */
+    RestlessHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance, int port) {
+        this.arbiter = Databases.arbiters(HUB);
+        // Members are killed every few seconds, which the quarantine would blame on
+        // children.
+        this.settings = new HubSettings(HUB, new ConsistentHashing(), redundancy, new ColdSwap(),
+                new PubSub(Duration.ofSeconds(5)), tolerance, LeaseSettings.DEFAULT, RestartPolicy.DEFAULT)
+            .withCrashWindow(Duration.ZERO);
+        this.hazelcast = HazelcastSettings.DEFAULT.withClusterName(HUB + "-" + port).withPorts(port, PORTS);
+    }
+
+    /** One member, and what holds it up. */
+    static final class RestlessMember {
+
+        final HazelcastInstance instance;
+
+        final LocalHub hub;
+
+        final ProcessHubTemplate template;
+
+        final Workers workers;
+
+        final Holdup holdup = new Holdup(HUB);
+
+        RestlessMember(HazelcastInstance instance, HubSettings settings, MapQuorum guard, Arbiter arbiter,
+                Counts counts) {
+            this.instance = instance;
+            this.workers = Counter.workers(counts, this);
+            StateStore store = this.holdup.store(counts.watched(new HazelcastStateStore(instance, HUB)));
+            this.hub = new LocalHub(settings, 1, Map.of(), Member.Application.UNKNOWN,
+                    this.holdup.cluster(new HazelcastCluster(instance, HUB)),
+                    this.holdup.map(new HazelcastRegistryMap(instance, HUB)), new StateKeeping(store,
+                            new JsonStateSerializer(), StateKeeping.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT),
+                    this.workers, guard, arbiter, (event) -> {
+                    }, ChildObserver.NONE, ExecutionSettings.DEFAULT);
+            this.template = new ProcessHubTemplate(this.hub);
+        }
+
+        MemberId id() {
+            return this.hub.localMember().id();
+        }
+
+    }
+
+    Counts counts() {
+        return this.counts;
+    }
+
+    /** Those that are here, and were not told to leave. */
+    List<RestlessMember> members() {
+        return this.members;
+    }
+
+    /**
+     * At the address of one that was killed, if any: voters are known by their addresses.
+     */
+    RestlessMember join() throws InterruptedException {
+        MapQuorum guard = new MapQuorum(0);
+        Config config = HazelcastConfigs.of(this.hazelcast);
+        if (!this.portsOfKilled.isEmpty()) {
+            ((ServerSocketEndpointConfig) Objects
+                .requireNonNull(config.getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER)))
+                .setPort(this.portsOfKilled.remove());
+        }
+        if (this.settings.partitionTolerance().quorum(1) > 0) {
+            HazelcastConfigs.protect(config, HUB, guard);
+        }
+        RestlessMember member = new RestlessMember(HazelcastMember.start(config), this.settings, guard,
+                this.arbiter.get(), this.counts);
+        member.hub.start();
+        this.members.add(member);
+        return member;
+    }
+
+    /** Ends a member as a crash would: nobody is told. */
+    void kill(RestlessMember member) {
+        this.members.remove(member);
+        this.counts.doubt(!HazelcastBackups.areComplete(member.instance));
+        this.counts.kill(member);
+        this.portsOfKilled.add(member.instance.getCluster().getLocalMember().getAddress().getPort());
+        member.instance.getLifecycleService().terminate();
+        this.counts.doubt(false);
+        // what is left of it must not pile up in a long run
+        Thread.startVirtualThread(() -> stop(member, Duration.ofMillis(1)));
+    }
+
+    /** Has a member hand over its children and go; complete when it has. */
+    CompletableFuture<Void> leave(RestlessMember member) {
+        this.members.remove(member);
+        return CompletableFuture.runAsync(() -> {
+            stop(member, Duration.ofSeconds(30));
+            member.instance.shutdown();
+        }, Thread::startVirtualThread);
+    }
+
+    /**
+     * What each member knows of the others, and of the first children that a text names.
+     */
+    String describe(String complaint) {
+        List<String> ids = CHILD.matcher(complaint).results().map(MatchResult::group).distinct().limit(3).toList();
+        StringBuilder text = new StringBuilder();
+        for (RestlessMember member : this.members) {
+            text.append("%n%s sees %d members on %d nodes, %s".formatted(member.id(), member.hub.members().size(),
+                    member.instance.getCluster().getMembers().size(), member.hub.quorum()));
+            ids.forEach((id) -> text.append("%n  %s runs here: %s, %s".formatted(id,
+                    member.workers.running().containsKey(ChildKey.of(id)), member.template.find(id))));
+        }
+        return text.toString();
+    }
+
+    private static void stop(RestlessMember member, Duration timeout) {
+        try {
+            member.hub.stop(timeout);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** All at once: none is to take over what another one leaves. */
+    @Override
+    public void close() {
+        this.members.parallelStream().forEach((member) -> member.instance.getLifecycleService().terminate());
+        this.members.forEach((member) -> stop(member, Duration.ofMillis(1)));
+    }
+
+}

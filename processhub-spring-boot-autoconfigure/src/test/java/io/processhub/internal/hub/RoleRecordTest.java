@@ -1,0 +1,91 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import io.processhub.internal.child.ChildHost;
+import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.ExecutionMonitor;
+import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.child.LeaseEnd;
+import io.processhub.internal.child.ShutdownFlag;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.MemoryStateStore;
+import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.StateKeeping;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Replication.Factor;
+import io.processhub.redundancy.Replication.Model;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** What the record of roles makes of a replica that ends as it becomes active. */
+class RoleRecordTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    private static final ChildSpec SPEC = ChildSpec.of("a", "replica", null);
+
+    private final RoleRecord record = new RoleRecord();
+
+    private final Workers workers = new Workers();
+
+    private final List<RoleRecord.Replica> replicas = new CopyOnWriteArrayList<>();
+
+    private final Queue<CoordinatorInput> signals = new ConcurrentLinkedQueue<>();
+
+    private final ChildThreads supervisor = new ChildThreads(
+            new ChildHost("test", this.workers.withBean("replica", this::newReplica),
+                    new LeaseEnd(new MonotonicClock(), false, Duration.ZERO),
+                    new Checkpoints(new StateKeeping(new MemoryStateStore(), new JsonStateSerializer(), 1000,
+                            HandoverSettings.DEFAULT)),
+                    (calls) -> {
+                    }, ChildObserver.NONE, (key, state) -> {
+                    }, this.signals::add, (event) -> {
+                    }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.ALL), new ShutdownFlag(),
+                    new ExecutionMonitor(ExecutionSettings.DEFAULT)),
+            (_) -> true);
+
+    private RoleRecord.Replica newReplica() {
+        RoleRecord.Replica replica = this.record.new Replica(new RoleRecord.Place(), this.workers);
+        this.replicas.add(replica);
+        return replica;
+    }
+
+    @AfterEach
+    void close() {
+        this.supervisor.close();
+    }
+
+    /** Roles are told beside the run of a child, which may be over when it hears one. */
+    @Test
+    void whoHasEndedDoesNotStandInItAsActiveForEver() {
+        Claim claim = new Claim(new MemberId("m#1"), 1, Role.PASSIVE, Claim.State.RUNNING, 1, null);
+        this.supervisor.start(new Effect.StartChild(SPEC, claim, 7));
+        await().atMost(SOON)
+            .untilAsserted(() -> assertThat(this.record.roles()).isEqualTo(Map.of(SPEC.key(), List.of(Role.PASSIVE))));
+        this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
+        await().atMost(SOON)
+            .until(() -> this.signals.stream().anyMatch(CoordinatorInput.ChildExited.class::isInstance));
+        this.replicas.getFirst().onRole(Role.ACTIVE);
+        assertThat(this.record.roles()).isEmpty();
+        assertThat(this.record.violations()).isEmpty();
+    }
+
+}

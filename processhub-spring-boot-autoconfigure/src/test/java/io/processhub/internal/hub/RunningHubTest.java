@@ -1,0 +1,235 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.LongRun;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.RedundancyStrategy;
+import io.processhub.Role;
+import io.processhub.Seeds;
+import io.processhub.internal.hub.RestlessHubs.RestlessMember;
+import io.processhub.partition.Divergence;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Singularity;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+/**
+ * What holds for a running hub whenever all has been quiet for a while, whatever happened
+ * before: members pause, die, leave and return about once a second, while all children
+ * are called, keep their counts, and are started and stopped. {@code .ci/soak} lets each
+ * case go on for an hour, {@code -Dprocesshub.seed=42} chooses what happens.
+ */
+class RunningHubTest {
+
+    private static final Logger log = LoggerFactory.getLogger(RunningHubTest.class);
+
+    private static final Duration UNREST = Duration
+        .ofSeconds(Long.getLong("processhub.unrest-seconds", LongRun.size(10, 300)));
+
+    /** Time between two looks at what must hold when all is quiet. */
+    private static final Duration STRETCH = Duration.ofSeconds(5);
+
+    /** All must be well when nothing has happened for so long. */
+    private static final Duration QUIET = Duration.ofSeconds(30);
+
+    private static final int FEWEST = 4;
+
+    private static final int MOST = 5;
+
+    private static final int CHILDREN = 100;
+
+    private final Random random = new Random(Seeds.one());
+
+    private final ScheduledExecutorService clock = Executors.newScheduledThreadPool(2);
+
+    private final Customers customers = new Customers();
+
+    private final List<CompletableFuture<?>> open = new ArrayList<>();
+
+    private final Map<String, Integer> events = new TreeMap<>();
+
+    /** How long it took each time until all was well. */
+    private final List<Duration> recoveries = new ArrayList<>();
+
+    @ParameterizedTest
+    @MethodSource
+    void everyChildAnswersOnceAllIsQuiet(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance)
+            throws Exception {
+        try (RestlessHubs hubs = new RestlessHubs(redundancy, tolerance); this.clock) {
+            begin(hubs, this.customers);
+            Random callers = new Random(this.random.nextLong());
+            var calls = this.clock.scheduleWithFixedDelay(() -> this.customers.call(any(hubs, callers).template), 0,
+                    Customers.BETWEEN_CALLS.toMillis(), TimeUnit.MILLISECONDS);
+            long end = System.nanoTime() + UNREST.toNanos();
+            // a short run goes on for a little if no child has changed its member yet
+            while (System.nanoTime() - end < 0 || (hubs.counts().comparisons() == 0 && this.recoveries.size() < 10)) {
+                stir(hubs);
+                awaitWell(hubs, redundancy);
+            }
+            assertThat(hubs.counts().comparisons()).as("states that were compared on another member").isPositive();
+            assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
+            this.recoveries.sort(null);
+            // in one piece, since other clusters log meanwhile
+            System.out.println(String.format(
+                    "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most",
+                    tolerance, redundancy, this.events, this.customers.answers(), hubs.counts().comparisons(),
+                    this.recoveries.size(), this.recoveries.get(this.recoveries.size() / 2).toMillis(),
+                    this.recoveries.getLast().toMillis()));
+        }
+    }
+
+    static Stream<Arguments> everyChildAnswersOnceAllIsQuiet() {
+        Replication standby = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
+                Replication.Signal.NONE);
+        return Stream.of(new Divergence(), new MajorityQuorum(MOST, true), new StaticQuorum(3, false))
+            .flatMap((tolerance) -> Stream.of(arguments(new Singularity(), tolerance), arguments(standby, tolerance)));
+    }
+
+    /** One after the other where cases run at the same time: the JVM is still slow. */
+    private static synchronized void begin(RestlessHubs hubs, Customers customers) throws InterruptedException {
+        for (int i = 0; i < MOST; i++) {
+            hubs.join();
+        }
+        await().atMost(QUIET).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+        customers.start(hubs.members().getFirst().template, CHILDREN, QUIET).join().orThrow();
+    }
+
+    private RestlessMember any(RestlessHubs hubs) {
+        return any(hubs, this.random);
+    }
+
+    private static RestlessMember any(RestlessHubs hubs, Random random) {
+        List<RestlessMember> members = List.copyOf(hubs.members());
+        return members.get(random.nextInt(members.size()));
+    }
+
+    private RestlessMember note(String event, RestlessMember member) {
+        log.info("{} of {}", event, member.id());
+        this.events.merge(event, 1, Integer::sum);
+        return member;
+    }
+
+    private void stir(RestlessHubs hubs) throws Exception {
+        long end = System.nanoTime() + STRETCH.toNanos();
+        while (System.nanoTime() - end < 0) {
+            this.clock.schedule(() -> {
+            }, this.random.nextInt(1000), TimeUnit.MILLISECONDS).get();
+            act(hubs);
+        }
+        CompletableFuture.allOf(this.open.toArray(CompletableFuture[]::new)).join();
+        this.open.clear();
+        while (hubs.members().size() < MOST) {
+            note("join", hubs.join());
+        }
+    }
+
+    private void act(RestlessHubs hubs) throws InterruptedException {
+        this.open.add(this.customers.startAndStop(any(hubs).template, this.random, 3));
+        if (this.random.nextInt(6) < 4) {
+            RestlessMember member = note("pause", any(hubs));
+            CompletableFuture<Void> over = pause(member, pauseMillis());
+            int again = this.random.nextBoolean() ? pauseMillis() : 0;
+            // once more, as soon as it has taken breath
+            Executor soon = (task) -> this.clock.schedule(task, 40, TimeUnit.MILLISECONDS);
+            this.open.add((again > 0) ? over.thenComposeAsync((none) -> pause(member, again), soon) : over);
+        }
+        else if (hubs.members().size() <= FEWEST) {
+            note("join", hubs.join());
+        }
+        // in turns, so that a short run has both
+        else if (this.events.getOrDefault("kill", 0) <= this.events.getOrDefault("leave", 0)) {
+            hubs.kill(note("kill", any(hubs)));
+        }
+        else {
+            this.open.add(hubs.leave(note("leave", any(hubs))));
+        }
+    }
+
+    private int pauseMillis() {
+        return 200 + this.random.nextInt(2000);
+    }
+
+    private CompletableFuture<Void> pause(RestlessMember member, int millis) {
+        CompletableFuture<Void> over = member.holdup.begin();
+        this.clock.schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
+        return over;
+    }
+
+    private void awaitWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
+        long begin = System.nanoTime();
+        try {
+            await().atMost(QUIET).untilAsserted(() -> assertWell(hubs, redundancy));
+        }
+        catch (ConditionTimeoutException ex) {
+            // threads do not do the same again, so this is all there is to go by
+            String known = ex.getMessage() + hubs.describe(String.valueOf(ex.getMessage()));
+            // the report comes only when all cases are over
+            log.error("not well: {}", known);
+            throw new AssertionError(known, ex);
+        }
+        this.recoveries.add(Duration.ofNanos(System.nanoTime() - begin));
+        log.info("all is well around {} after {}", hubs.members().getFirst().id(), this.recoveries.getLast());
+    }
+
+    private void assertWell(RestlessHubs hubs, RedundancyStrategy redundancy) {
+        List<RestlessMember> members = hubs.members();
+        assertThat(TestHubs.haveAllVotes(members.stream().map((member) -> member.hub))).as("all members vote").isTrue();
+        Map<ChildKey, ChildRecord> rows = new TreeMap<>();
+        members.getFirst().template.children().forEach((row) -> rows.put(row.key(), row));
+        Set<String> known = new TreeSet<>();
+        rows.keySet().forEach((key) -> known.add(key.value()));
+        assertThat(without(this.customers.running(), known)).as("children that were started, and are not known")
+            .isEmpty();
+        assertThat(known.stream().filter(this.customers.absent()::contains))
+            .as("children that were stopped, and are known")
+            .isEmpty();
+        Map<ChildKey, List<Role>> roles = new TreeMap<>();
+        members.forEach((member) -> member.workers.running()
+            .forEach((key, child) -> roles.computeIfAbsent(key, (k) -> new ArrayList<>()).add(child.role())));
+        assertThat(without(roles.keySet(), rows.keySet())).as("children that run, and should not").isEmpty();
+        List<Role> due = new ArrayList<>(List.of(Role.ACTIVE));
+        due.addAll(Collections.nCopies(Math.min(redundancy.copies(members.size()), members.size()) - 1, Role.PASSIVE));
+        Map<ChildKey, List<Role>> odd = new TreeMap<>();
+        rows.keySet().forEach((key) -> odd.put(key, roles.getOrDefault(key, List.of()).stream().sorted().toList()));
+        odd.values().removeIf(due::equals);
+        assertThat(odd).as("replicas that are not one that is active and those that stand by").isEmpty();
+        Map<String, Long> counts = this.customers.counts(any(hubs).template, known, Duration.ofSeconds(2));
+        assertThat(without(known, counts.keySet())).as("children that do not answer").isEmpty();
+        // last, since a child shows a lost state when it is called
+        assertThat(hubs.counts().violations()).isEmpty();
+    }
+
+    private static <T> Set<T> without(Set<T> all, Set<T> some) {
+        Set<T> rest = new TreeSet<>(all);
+        rest.removeAll(some);
+        return rest;
+    }
+
+}

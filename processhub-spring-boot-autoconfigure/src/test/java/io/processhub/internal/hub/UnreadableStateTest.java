@@ -1,0 +1,157 @@
+package io.processhub.internal.hub;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildKey;
+import io.processhub.ChildProcess;
+import io.processhub.ChildStateException;
+import io.processhub.Handover;
+import io.processhub.internal.child.ChildState;
+import io.processhub.internal.child.ExecutionState;
+import io.processhub.internal.child.LeaseEnd;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.runtime.MemoryStateStore;
+import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+/** States that can be written, and not be read. */
+class UnreadableStateTest {
+
+    private static final ChildKey KEY = new ChildKey("a");
+
+    private static final String OF_ANOTHER_VERSION = "{\"count\": \"many\"}";
+
+    private final MemoryStateStore store = new MemoryStateStore();
+
+    private final Checkpoints checkpoints = new Checkpoints(
+            new StateKeeping(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+
+    /** As a builder makes it. */
+    static final class Built {
+
+        private final String name;
+
+        private Built(String name) {
+            this.name = name;
+        }
+
+        public String getName() {
+            return this.name;
+        }
+
+    }
+
+    @Test
+    void oneThatCouldNotBeReadAgainIsNotKept() {
+        for (int i = 0; i < 2; i++) {
+            assertThatExceptionOfType(ChildStateException.class)
+                .isThrownBy(() -> this.checkpoints.bytes().write(KEY, new Built("x"), Built.class))
+                .withMessageStartingWith("state of child 'a': " + Built.class.getName()
+                        + " can be written, but not be read again, so it is not kept: ")
+                .withMessageContaining(" cannot be made from JSON (expected: ");
+        }
+    }
+
+    @Test
+    void theOneThatIsKeptStaysAndTheChildSaysWhy() {
+        assertThatExceptionOfType(ChildStateException.class).isThrownBy(() -> begin(new Counting(false)))
+            .withMessageContaining("cannot be read as " + Count.class.getName())
+            .withMessageContaining("many")
+            .withMessageContaining("stays as it is");
+        assertThat(new String(Objects.requireNonNull(kept()), StandardCharsets.UTF_8)).isEqualTo(OF_ANOTHER_VERSION);
+    }
+
+    @Test
+    void aChildMayBeginWithoutIt() throws Exception {
+        Counting counting = new Counting(true);
+        ChildState state = begin(counting);
+        assertThat(counting.imported).isEmpty();
+        state.checkpoint(new Count(1));
+        state.end();
+        assertThat(new String(Objects.requireNonNull(kept()), StandardCharsets.UTF_8)).isEqualTo("{\"count\":1}");
+    }
+
+    private byte @Nullable [] kept() {
+        return Objects.requireNonNull(this.store.find(KEY)).bytes();
+    }
+
+    private ChildState begin(Counting bean) throws InterruptedException {
+        this.store.write(KEY, new StoredState(1, 1, 1, OF_ANOTHER_VERSION.getBytes(StandardCharsets.UTF_8)));
+        MonotonicClock clock = new MonotonicClock();
+        LeaseEnd lease = new LeaseEnd(clock, false, Duration.ZERO);
+        lease.renew(clock.instant().plus(Duration.ofDays(1)));
+        ChildState state = new ChildState(new StateClaim(KEY, 1, 1), this.checkpoints,
+                new ExecutionState(lease, Thread.currentThread(), () -> {
+                }), (epoch) -> {
+                });
+        state.begin(new ChildTypes.Instance() {
+
+            @Override
+            @SuppressWarnings("unchecked")
+            public ChildProcess<@Nullable Object> process() {
+                return (ChildProcess<@Nullable Object>) (ChildProcess<?>) bean;
+            }
+
+            @Override
+            public @Nullable Object args() {
+                return null;
+            }
+
+            @Override
+            public void destroy() {
+            }
+
+        });
+        return state;
+    }
+
+    record Count(int count) {
+    }
+
+    private static final class Counting implements ChildProcess<Void>, Handover<Count> {
+
+        private final boolean beginsAnew;
+
+        private final List<Count> imported = new ArrayList<>();
+
+        Counting(boolean beginsAnew) {
+            this.beginsAnew = beginsAnew;
+        }
+
+        @Override
+        public void run(ChildContext<Void> child) {
+        }
+
+        @Override
+        public Count exportState() {
+            return new Count(0);
+        }
+
+        @Override
+        public void importState(Count state) {
+            this.imported.add(state);
+        }
+
+        @Override
+        public boolean beginsWithout(ChildStateException unreadable) {
+            return this.beginsAnew;
+        }
+
+    }
+
+}

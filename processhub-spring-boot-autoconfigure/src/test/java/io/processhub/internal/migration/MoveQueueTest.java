@@ -1,0 +1,88 @@
+package io.processhub.internal.migration;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.internal.registry.RegistryView;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MoveQueueTest {
+
+    private static final Instant NOW = Instant.EPOCH;
+
+    private static final MemberId NEWCOMER = new MemberId("newcomer");
+
+    private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
+
+    private void want(String prefix, int count, MemberId target) {
+        IntStream.range(0, count).forEach((i) -> this.moves.want(ChildKey.of(prefix + i), target, NOW));
+    }
+
+    /** Gives it to the newcomer. */
+    private void leave(ChildKey key) {
+        this.moves.gone(key, NEWCOMER, NOW.plusSeconds(3));
+        this.moves.end(key);
+    }
+
+    @Test
+    void aMemberGetsOneChildFirstAndTwoMoreForEachThatRunsThere() {
+        want("a", 100, NEWCOMER);
+        List<ChildKey> first = this.moves.beginSlowly(64, Set.of());
+        assertThat(first).hasSize(1);
+        assertThat(this.moves.beginSlowly(64, Set.of())).isEmpty();
+        first.forEach(this::leave);
+        assertThat(this.moves.beginSlowly(64, Set.of())).as("until it runs there").isEmpty();
+        first.forEach(this.moves::arrived);
+        List<ChildKey> second = this.moves.beginSlowly(64, Set.of());
+        assertThat(second).hasSize(3);
+        second.forEach(this::leave);
+        second.forEach(this.moves::arrived);
+        assertThat(this.moves.beginSlowly(64, Set.of())).hasSize(9);
+        assertThat(this.moves.beginSlowly(64, Set.of())).isEmpty();
+    }
+
+    @Test
+    void whoIsSilentGetsMoreAfterAWhile() {
+        want("a", 100, NEWCOMER);
+        this.moves.beginSlowly(64, Set.of()).forEach(this::leave);
+        assertThat(this.moves.away(NOW.plusSeconds(2))).isEqualTo(1);
+        assertThat(this.moves.beginSlowly(64, Set.of())).isEmpty();
+        assertThat(this.moves.away(NOW.plusSeconds(3))).isZero();
+        assertThat(this.moves.beginSlowly(64, Set.of())).hasSize(3);
+    }
+
+    @Test
+    void oneMemberDoesNotWaitForAnother() {
+        want("a", 10, NEWCOMER);
+        want("b", 10, new MemberId("other"));
+        assertThat(this.moves.beginSlowly(64, Set.of())).extracting((key) -> key.value().charAt(0))
+            .containsExactlyInAnyOrder('a', 'b');
+    }
+
+    @Test
+    void neverMoreThanTheStrategyAdmits() {
+        want("a", 10, NEWCOMER);
+        want("b", 10, new MemberId("other"));
+        assertThat(this.moves.beginSlowly(1, Set.of())).hasSize(1);
+        assertThat(this.moves.begin(5)).hasSize(5);
+    }
+
+    @Test
+    void whatArrivedInAnEarlierRedistributionDoesNotCount() {
+        want("a", 1, NEWCOMER);
+        this.moves.beginSlowly(64, Set.of()).forEach((key) -> {
+            leave(key);
+            this.moves.arrived(key);
+        });
+        assertThat(this.moves.beginSlowly(64, Set.of())).isEmpty();
+        want("b", 10, NEWCOMER);
+        assertThat(this.moves.beginSlowly(64, Set.of())).hasSize(1);
+    }
+
+}

@@ -1,0 +1,95 @@
+package io.processhub.internal.protocol;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.Member;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Member a, which came after b, and whose settings are others. */
+class EffectiveSettingsTest {
+
+    private final LocalMember member = new LocalMember(A, 0);
+
+    private final OwnerStrategies own = new OwnerStrategies(new ConsistentHashing(64), new Singularity());
+
+    private final OwnerStrategies others = new OwnerStrategies(new ConsistentHashing(32), new Singularity());
+
+    /** Knows the strategy of that name only, as a member knows its beans. */
+    private final EffectiveSettings agreement = new EffectiveSettings(this.member,
+            new SharedSettings(Map.of("strategy", "ring", "nodes", "64"), (theirs) -> {
+                if ("ring".equals(theirs.get("strategy"))) {
+                    return this.others;
+                }
+                throw new IllegalArgumentException("there is no strategy " + theirs.get("strategy"));
+            }), this.own);
+
+    private List<String> meet(Member eldest, Map<String, String> settings) {
+        MembershipView directory = this.member.directory();
+        directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
+        directory.introduce(eldest, Instant.EPOCH);
+        directory.profile(eldest.id(), new MemberProfile(settings, null));
+        this.agreement.membersChanged();
+        return this.member.outbox()
+            .take((rows) -> List.of())
+            .stream()
+            .filter(Effect.Warning.class::isInstance)
+            .map(Object::toString)
+            .toList();
+    }
+
+    @Test
+    void theEldestIsFollowedUntilItLeaves() {
+        assertThat(meet(B, Map.of("strategy", "ring", "nodes", "32"))).singleElement()
+            .asString()
+            .contains("nodes is 64 here and 32 on " + B.name());
+        assertThat(this.agreement.strategies()).isSameAs(this.others);
+        assertThat(meet(B.withStatus(Member.Status.DRAINING), Map.of("strategy", "ring", "nodes", "32"))).isEmpty();
+        assertThat(this.agreement.strategies()).isSameAs(this.own);
+    }
+
+    @Test
+    void whoDoesNotHaveItsStrategyGoesByItsOwnAndSaysSo() {
+        assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
+            .anySatisfy((warning) -> assertThat(warning).contains("goes by its own", "there is no strategy bean of b"));
+        assertThat(this.agreement.strategies()).isSameAs(this.own);
+    }
+
+    @Test
+    void whoSaysNothingIsTakenToAgree() {
+        assertThat(meet(B, Map.of())).isEmpty();
+        assertThat(this.agreement.strategies()).isSameAs(this.own);
+        assertThat(this.agreement.differences()).isEmpty();
+    }
+
+    @Test
+    void aPauseNamesWhoDoesNotKnowOfItAndIsToldOfOnce() {
+        meet(B, Map.of());
+        this.agreement.pauseMoves(true);
+        assertThat(told()).hasSize(2).anySatisfy((line) -> assertThat(line).contains("earlier version", B.name()));
+        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true)))).isTrue();
+        assertThat(this.agreement.areMovesPaused()).isTrue();
+        assertThat(told()).isEmpty();
+    }
+
+    /** Newcomers hear of wishes that are long over. */
+    @Test
+    void whoHearsOfAPauseThatIsOverSaysNothing() {
+        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(5, false)))).isTrue();
+        assertThat(told()).isEmpty();
+        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(4, true)))).isFalse();
+        assertThat(this.agreement.areMovesPaused()).isFalse();
+    }
+
+    private List<String> told() {
+        return this.member.outbox().take((rows) -> List.of()).stream().map(Object::toString).toList();
+    }
+
+}

@@ -1,0 +1,18 @@
+package io.processhub.internal.protocol;
+
+import java.time.Instant;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class LocalMemberTest {
+
+    /** A row may be lost twice within a second. */
+    @Test
+    void aFreshEpochIsAboveAThousandGrantsOfTheMillisecondBefore() {
+        Instant now = Instant.parse("2026-01-01T00:00:00Z");
+        assertThat(LocalMember.epochAt(now.plusMillis(1))).isGreaterThan(LocalMember.epochAt(now) + 1000);
+    }
+
+}

@@ -1,0 +1,165 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.Footprint;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.coordination.OneMember;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Term;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.OneMember.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Member a asks three voters, of whom one is lost, for a child. */
+class GrantsTest {
+
+    private static final ChildKey KEY = ChildKey.of("child");
+
+    private static final Term TERM = new Term(1, "a", 0);
+
+    private static final Member C = OneMember.member("c");
+
+    private final LocalMember member = new LocalMember(A, 0);
+
+    private final QuorumProtocol quorum = new QuorumProtocol(this.member, new LeaseTimes(Duration.ofSeconds(1)),
+            new MajorityQuorum(3, false), this.member::freshEpoch, new Nobody());
+
+    GrantsTest() {
+        this.member.itIs(Instant.parse("2026-01-01T00:00:00Z"));
+        this.member.directory()
+            .nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node())), this.member.now());
+        this.member.directory().introduce(B, this.member.now());
+        LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
+        Map<String, MemberId> seats = new HashMap<>();
+        for (Member member : List.of(A, B, C)) {
+            voters.put(member.id().address(), TERM);
+            seats.put(member.id().address(), member.id());
+        }
+        this.quorum.voting().adopt(new VoterSet(TERM, voters, seats, 2, 0, 0), false);
+    }
+
+    private List<VotingMessage.GrantRequest> ask() {
+        this.quorum.grants().epochFor(KEY, 0, 5);
+        this.quorum.grants().flush();
+        return sent(VotingMessage.GrantRequest.class);
+    }
+
+    private <M extends Message> List<M> sent(Class<M> kind) {
+        return this.member.outbox()
+            .take((rows) -> List.of())
+            .stream()
+            .filter(Effect.Send.class::isInstance)
+            .map((effect) -> ((Effect.Send) effect).message())
+            .filter(kind::isInstance)
+            .map(kind::cast)
+            .toList();
+    }
+
+    private void answer(Member voter, long sequence, Map<ChildKey, VotingMessage.Refusal> refused) {
+        this.quorum.grants()
+            .receive(new VotingMessage.GrantAnswer(voter.id(), sequence, true, refused,
+                    new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL)));
+    }
+
+    /** They have heard two members in different orders. */
+    @Test
+    void votersThatDisagreeAreAskedAgainAsSoonAsAllWhoAreHereHaveAnswered() {
+        long sequence = ask().getFirst().sequence();
+        answer(A, sequence, Map.of());
+        assertThat(sent(VotingMessage.GrantWithdrawal.class)).isEmpty();
+        answer(B, sequence, Map.of(KEY, new VotingMessage.Refusal(5, 900)));
+        assertThat(sent(VotingMessage.GrantWithdrawal.class)).hasSize(2);
+        this.member.itIs(this.member.now().plus(Duration.ofMillis(50)));
+        this.member.timers().runDue(this.member.now(), Runnable::run);
+        VotingMessage.GrantRequest second = ask().getFirst();
+        assertThat(second.grants().get(KEY)).isGreaterThan(5);
+        answer(A, second.sequence(), Map.of());
+        answer(B, second.sequence(), Map.of());
+        assertThat(this.quorum.lease().epochOf(KEY)).isEqualTo(second.grants().get(KEY));
+    }
+
+    /** What is sent is not kept. */
+    private Map<String, Integer> remembered() {
+        this.member.outbox().take((rows) -> List.of());
+        return Footprint.of(this.quorum);
+    }
+
+    private void settle(ChildKey key) {
+        this.quorum.grants().releaseUnused(List.of());
+        this.member.itIs(this.member.now().plus(Duration.ofSeconds(5)));
+        this.member.timers().runDue(this.member.now(), Runnable::run);
+        this.quorum.grants().releaseUnused(List.of(key));
+        this.member.work().take(Integer.MAX_VALUE);
+    }
+
+    @Test
+    void childrenThatNobodyNeedsAnyMoreLeaveNothingBehind() {
+        Map<String, Integer> before = remembered();
+        for (int i = 0; i < 100; i++) {
+            ChildKey refused = ChildKey.of("refused-" + i);
+            this.quorum.grants().epochFor(refused, 0, 5);
+            this.quorum.grants().flush();
+            long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
+            for (Member voter : List.of(A, B)) {
+                answer(voter, sequence, Map.of(refused, new VotingMessage.Refusal(5, 900)));
+            }
+            settle(refused);
+            ChildKey handed = ChildKey.of("handed-" + i);
+            this.quorum.grants().epochToHand(handed, B.id(), 5);
+            this.quorum.grants().flush();
+            long next = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
+            List.of(A, B).forEach((voter) -> answer(voter, next, Map.of()));
+            settle(handed);
+        }
+        assertThat(remembered()).isEqualTo(before);
+    }
+
+    @Test
+    void votersThatAreGoneLeaveNothingBehind() {
+        hearOnce(1);
+        Map<String, Integer> before = remembered();
+        hearOnce(100);
+        assertThat(remembered()).isEqualTo(before);
+    }
+
+    private void hearOnce(int voters) {
+        for (int i = 0; i < voters; i++) {
+            this.quorum.lease()
+                .receive(new VotingMessage.LeaseAnswer(new MemberId("gone" + i), 0, true, Map.of(),
+                        new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ofSeconds(1)));
+        }
+        this.member.itIs(this.member.now().plus(Duration.ofSeconds(5)));
+        this.quorum.lease().beat();
+    }
+
+    private static final class Nobody implements ChildrenHere {
+
+        @Override
+        public boolean needs(ChildKey key) {
+            return false;
+        }
+
+        @Override
+        public void offered(ChildKey key) {
+            // nobody is here
+        }
+
+    }
+
+}

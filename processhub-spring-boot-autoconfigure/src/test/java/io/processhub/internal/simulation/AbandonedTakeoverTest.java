@@ -1,0 +1,49 @@
+package io.processhub.internal.simulation;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A member obtains the voters' grant for a takeover, but its command never reaches the
+ * registry, and the previous holder returns with its claim intact.
+ */
+class AbandonedTakeoverTest {
+
+    @Test
+    void theGrantIsReleasedEvenIfTheCommandFailsWhileTheQuorumIsLost() {
+        Seeds.play(3, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+            Simulation simulation = stage.simulation();
+            SimNode holder = stage.b();
+            SimNode successor = stage.c();
+            ChildKey key = stage.child(holder, successor);
+            stage.run(key, holder);
+
+            simulation.network().loseCalls(1);
+            simulation.sides().split(List.of(holder), 5, 200);
+            stage.await("a takeover attempt", () -> successor.lostMapCalls() > 0);
+            assertThat(successor.grants()).contains(key);
+            simulation.sides().merge();
+            stage.pass(6_800);
+
+            // The voters still receive its lease requests, so its grant does not expire.
+            stage.lose((from, way) -> way.to(successor) && way.message() instanceof VotingMessage.LeaseAnswer);
+            simulation.network().loseCalls(0);
+            stage.pass(3_500);
+            assertThat(successor.quorum().held()).isFalse();
+            assertThat(holder.active()).doesNotContainKey(key);
+
+            stage.lose((from, way) -> false);
+            stage.awaitActive(key, holder);
+            simulation.settling().settleAlone();
+        });
+    }
+
+}

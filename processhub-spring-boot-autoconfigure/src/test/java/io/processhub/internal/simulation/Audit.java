@@ -1,0 +1,103 @@
+package io.processhub.internal.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Member;
+import io.processhub.distribution.ConsistentHashing;
+
+/**
+ * What must hold once the cluster has settled: threads, map, views and what the
+ * application was told all agree.
+ */
+final class Audit {
+
+    private final Simulation simulation;
+
+    private final Setup setup;
+
+    Audit(Simulation simulation, Setup setup) {
+        this.simulation = simulation;
+        this.setup = setup;
+    }
+
+    void compareAll() {
+        SimMap map = this.simulation.sides().first().map();
+        Inventory running = Inventory.running(this.simulation.alive(), true);
+        running.checkMost(this.simulation.mostClaims(), this.setup.hasOneActive(), (key) -> false);
+        running.compare(Inventory.claims(map.rows()), "claims of the map");
+        Set<String> here = this.simulation.alive()
+            .stream()
+            .map(SimNode::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+        for (SimNode node : this.simulation.alive()) {
+            Set<String> known = node.members()
+                .stream()
+                .map((member) -> member.id().value())
+                .collect(Collectors.toCollection(TreeSet::new));
+            if (!known.equals(here)) {
+                throw new AssertionError(node.name() + " knows members " + known + ", and there are " + here);
+            }
+            List<ChildRecord> rows = new ArrayList<>();
+            node.view().forEach(rows::add);
+            running.compare(Inventory.claims(rows), "view of " + node.name());
+            Set<ChildKey> unused = new TreeSet<>(node.grants());
+            unused.removeAll(node.running().keySet());
+            if (!unused.isEmpty()) {
+                throw new AssertionError(
+                        node.name() + " keeps grants for children that it does not run: " + unused + stories(unused));
+            }
+        }
+        compareArguments(map);
+        Set<ChildKey> missing = new TreeSet<>(this.simulation.client().promised());
+        missing.removeAll(running.keys());
+        if (!missing.isEmpty()) {
+            throw new AssertionError("lost: " + missing + stories(missing));
+        }
+        Set<ChildKey> revived = new TreeSet<>(this.simulation.client().stopped());
+        revived.retainAll(running.keys());
+        revived.removeAll(this.simulation.network().startedTwice());
+        if (!revived.isEmpty()) {
+            throw new AssertionError("run though they were stopped: " + revived + stories(revived));
+        }
+        List<Member> members = this.simulation.alive().getFirst().members();
+        running.checkOwners(new ConsistentHashing(this.setup.ring(members.getFirst().id().value())), members,
+                this.setup.redundancy().copies(members.size()), this.setup.hasOneActive());
+    }
+
+    /** Children run as the map says, and that says what was acknowledged last. */
+    private void compareArguments(SimMap map) {
+        Set<ChildKey> outdated = new TreeSet<>();
+        map.rows().stream().filter(this.simulation.client()::isOutdated).map(ChildRecord::key).forEach(outdated::add);
+        for (SimNode node : this.simulation.alive()) {
+            node.children().args().forEach((key, args) -> {
+                ChildRecord row = map.row(key);
+                if (row != null && !args.equals(String.valueOf(row.spec().args()))) {
+                    outdated.add(key);
+                }
+            });
+        }
+        if (!outdated.isEmpty()) {
+            throw new AssertionError("run as they should have before: " + outdated.stream()
+                .map((key) -> key + " " + Optional.ofNullable(map.row(key)).map((row) -> row.spec().args()))
+                .toList() + stories(outdated));
+        }
+    }
+
+    private String stories(Set<ChildKey> keys) {
+        StringBuilder text = new StringBuilder();
+        for (ChildKey key : keys) {
+            text.append("\n map: ").append(this.simulation.sides().first().map().row(key));
+            this.simulation.alive()
+                .forEach((node) -> text.append("\n ").append(node.name()).append(": ").append(node.view().row(key)));
+        }
+        return text.toString();
+    }
+
+}

@@ -1,0 +1,250 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Changes of the electorate that are cut short, or not heard of. */
+class ElectorateStoriesTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final int SEEDS = 3;
+
+    /**
+     * Of the others only one has heard of the change, and it is not the next eldest: that
+     * one promises a later ballot before it hears of it, and so can never accept it.
+     */
+    @Test
+    void whenTheEldestDiesAsItLetsSomebodyInTheOthersHaveAQuorum() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(1, true));
+            SimNode d = stage.simulation().join();
+            boolean[] heard = new boolean[1];
+            stage.lose((from, way) -> {
+                boolean named = HeardElectorates.names(way.message(), d)
+                        && !(way.message() instanceof VotingMessage.Promise);
+                heard[0] |= named && way.to(stage.c());
+                return named && way.to(stage.b());
+            });
+            stage.await("heard of, seed " + seed, () -> heard[0]);
+            stage.pass(20);
+            stage.simulation().kill(stage.a());
+            stage.pass(3000);
+            stage.simulation().network().weather(Weather.FAIR);
+            stage.awaitQuorum(stage.b(), stage.c(), d);
+        });
+    }
+
+    /**
+     * It is cut off together with another newcomer before it has heard whose votes count:
+     * the two of them must not found an electorate beside the one there is.
+     */
+    @Test
+    void whoHasMetVotersWithoutHearingWhoTheyAreFoundsNoElectorate() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = alone(seed);
+            SimNode d = stage.simulation().join();
+            stage.lose((from, way) -> from == stage.a() && way.to(d) && HeardElectorates.in(way.message()) != null);
+            stage.await("met, seed " + seed, () -> d.members().size() == 2);
+            stage.simulation().sides().split(List.of(d), 5, 10);
+            SimNode e = stage.simulation().succeed(stage.b(), d);
+            stage.await("met e, seed " + seed,
+                    () -> d.members().size() == 2 && d.members().getLast().id().equals(e.id()));
+            stage.pass(10_000);
+            assertThat(Stream.of(d, e)).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
+            assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
+        });
+    }
+
+    /**
+     * Both have to confirm from then on, and the newcomer has something to learn first.
+     */
+    @Test
+    void whoIsAloneKeepsItsQuorumWhenAnotherComes() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = alone(seed, new MajorityQuorum(1, true));
+            stage.simulation().join();
+            for (int i = 0; i < 500; i++) {
+                stage.pass(10);
+                assertThat(stage.a().quorum().held()).as("quorum after %d ms, seed %d", 10 * i, seed).isTrue();
+            }
+            assertThat(stage.a().quorum().required()).isEqualTo(2);
+        });
+    }
+
+    /**
+     * It was paused when the newcomer came, and was cut off before it woke, so that it
+     * never said that it votes: it goes on alone.
+     */
+    @Test
+    void whoHasMissedAnElderThatWasSilentFoundsNoElectorate() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = alone(seed);
+            stage.a().pause(Duration.ofMillis(300));
+            SimNode d = stage.simulation().join();
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+            SimNode e = stage.simulation().join();
+            stage.pass(10_000);
+            assertThat(Stream.of(d, e)).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
+            assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
+            stage.simulation().sides().merge();
+            stage.awaitQuorum(stage.a(), d, e);
+        });
+    }
+
+    /**
+     * Members that started apart have set out to found an electorate, and then meet one
+     * that has one: the eldest has promised itself to accept none that is older.
+     */
+    @Test
+    void whoHasPromisedTheElectorateAwayAndIsTheEldestFollowsItAllTheSame() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = alone(seed);
+            List<SimNode> founders = foundersApart(stage, 2, (from) -> true);
+            stage.simulation().sides().merge();
+            stage.pass(300);
+            stage.simulation().network().weather(Weather.FAIR);
+            founders.forEach((node) -> stage.awaitQuorum(node));
+        });
+    }
+
+    /**
+     * The same, and they part again before one of them has stopped waiting for promises.
+     */
+    @Test
+    void whoHasMetVotersSinceItSetOutToFoundAnElectorateGivesThatUp() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = alone(seed);
+            List<SimNode> founders = foundersApart(stage, 4, (from) -> from.members().getLast().id().equals(from.id()));
+            stage.simulation().sides().merge();
+            stage.await("met, seed " + seed, () -> founders.stream().allMatch((node) -> hasMet(node, stage.a())));
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+            stage.pass(10_000);
+            assertThat(founders).as("with a quorum, seed %d", seed).noneMatch((node) -> node.quorum().held());
+            assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(KEY);
+        });
+    }
+
+    private static boolean hasMet(SimNode node, SimNode other) {
+        return node.members().stream().anyMatch((member) -> member.id().equals(other.id()));
+    }
+
+    /**
+     * Members that start while the only voter is cut off, and ask each other for
+     * promises.
+     * @param silent whose promises are lost
+     */
+    private static List<SimNode> foundersApart(Stage stage, int count, Predicate<SimNode> silent) {
+        stage.simulation().joinWithoutHub();
+        stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+        stage.pass(100);
+        List<SimNode> founders = Stream.generate(stage.simulation()::join).limit(count).toList();
+        boolean[] asked = new boolean[1];
+        stage.lose((from, way) -> {
+            boolean promise = way.message() instanceof VotingMessage.Promise;
+            asked[0] |= promise;
+            return promise && silent.test(from);
+        });
+        stage.await("asked for promises", () -> asked[0]);
+        return founders;
+    }
+
+    /**
+     * Two voters leave together. The second is slow to agree that the first one may go,
+     * and has confirmed a member until then that the others do not hear.
+     */
+    @Test
+    void theNextVoterGoesWhenNobodyActsByTheVotesOfTheLastElectorateAnyMore() {
+        LongAdder told = new LongAdder();
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(1, true));
+            SimNode d = stage.join();
+            SimNode e = stage.join();
+            ChildKey key = stage.child(stage.c(), stage.b());
+            stage.run(key, stage.c());
+            boolean[] proposed = new boolean[1];
+            boolean[] heard = new boolean[1];
+            stage.simulation().network().weather((from, to, message) -> {
+                if (from == stage.c()
+                        && !List.of(stage.c(), d, e).stream().anyMatch((node) -> node.address().equals(to))) {
+                    return Weather.LOST;
+                }
+                VoterSet electorate = HeardElectorates.in(message);
+                if (electorate == null || electorate.voters().containsKey(d.id().address())
+                        || heard[0] && to.equals(e.address()) || to.equals(stage.a().address())
+                        || to.equals(stage.b().address())) {
+                    return Duration.ZERO;
+                }
+                boolean first = message instanceof VotingMessage.Propose && to.equals(e.address()) && !proposed[0];
+                proposed[0] |= first;
+                return first ? Duration.ofMillis(850) : Weather.LOST;
+            });
+            stage.pass(1500);
+            List.of(d, e).forEach(SimNode::drain);
+            if (!stage.passUntil(10_000, () -> proposed[0])) {
+                // what is lost for this story has kept the others from beginning it
+                return;
+            }
+            told.increment();
+            stage.pass(870);
+            heard[0] = true;
+            stage.await("e is let go, seed " + seed, () -> stage.b().quorum().required() == 2);
+            stage.c().side().remove(stage.c());
+            stage.awaitActive(key, stage.b());
+            assertThat(stage.c().active()).as("active, seed %d", seed).isEmpty();
+        });
+        assertThat(told.sum()).as("stories that came to it").isGreaterThan(Seeds.count(SEEDS) / 2);
+    }
+
+    @Test
+    void whereNotAllMayVoteThereIsAWarning() {
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
+        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
+        stage.join();
+        assertThat(stage.simulation().trace()).filteredOn((line) -> line.contains("only 3 of 4 members vote"))
+            .hasSize(1);
+    }
+
+    @Test
+    void whoComesForALostVoterIsNoReasonToWarn() {
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
+        stage.simulation().kill(stage.c());
+        stage.join();
+        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
+    }
+
+    /** One member, which votes alone, and runs a child. */
+    private static Stage alone(long seed) {
+        return alone(seed, new DynamicQuorum(50, Duration.ofSeconds(30)));
+    }
+
+    private static Stage alone(long seed, PartitionToleranceStrategy tolerance) {
+        Stage stage = new Stage(seed, tolerance);
+        Stream.of(stage.c(), stage.b()).forEach((node) -> leave(stage, node));
+        stage.start(KEY, stage.a());
+        stage.awaitActive(KEY, stage.a());
+        return stage;
+    }
+
+    private static void leave(Stage stage, SimNode node) {
+        node.drain();
+        stage.await(node.name() + " gone", () -> !node.isAlive());
+        stage.pass(5000);
+    }
+
+}

@@ -1,0 +1,75 @@
+package io.processhub.internal.simulation;
+
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Five members, of which three are a quorum, and of which so many are started again that
+ * too few remember what was granted.
+ */
+class ForgottenVotesTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private final Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
+
+    private final SimNode d = this.stage.join();
+
+    private final SimNode e = this.stage.join();
+
+    private void run() {
+        this.stage.start(KEY, this.stage.a());
+        this.stage.await("runs", this::isRunning);
+    }
+
+    private boolean isRunning() {
+        return this.stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY));
+    }
+
+    @Test
+    void whenThreeCrashAndComeBackTheyHaveAQuorum() {
+        Seeds.play(10, Churn::crashOfThree);
+    }
+
+    /** It votes until one of those that have just come back does. */
+    @Test
+    void whoLeavesWhileOthersLearnWhatWasGrantedTakesNoQuorumAlong() {
+        run();
+        Stream.of(this.stage.c(), this.d).forEach((node) -> {
+            this.stage.simulation().kill(node);
+            this.stage.simulation().succeed(node);
+        });
+        this.stage.pass(200);
+        this.e.drain();
+        boolean lost = this.stage.passUntil(10_000, () -> !this.stage.a().quorum().held());
+        assertThat(lost).as("quorum lost").isFalse();
+        assertThat(this.e.isAlive()).as("still there").isFalse();
+        assertThat(this.stage.simulation().alive()).hasSize(4).allMatch((node) -> node.quorum().held());
+    }
+
+    /**
+     * One has left in order, so four vote. Two of them are lost: if they live, cut off
+     * together with somebody new, they see just what the other two see.
+     */
+    @Test
+    void whereBothSidesOfASplitWouldSeeTheSameSomebodyHasToSayWhoIsGone() {
+        run();
+        this.e.drain();
+        this.stage.await("four", () -> !this.e.isAlive());
+        this.stage.pass(5000);
+        Stream.of(this.stage.c(), this.d).forEach(this.stage.simulation()::kill);
+        this.stage.simulation().succeed(this.e);
+        this.stage.pass(60_000);
+        assertThat(this.stage.simulation().alive()).hasSize(3).noneMatch((node) -> node.quorum().held());
+        this.stage.a().signal(new CoordinatorInput.ResetClusterSize(3));
+        this.stage.await("runs again", this::isRunning);
+    }
+
+}

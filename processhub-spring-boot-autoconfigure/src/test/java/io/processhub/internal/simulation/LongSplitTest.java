@@ -1,0 +1,50 @@
+package io.processhub.internal.simulation;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Seeds;
+import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A member comes back after a long time, and knows what the others have long forgotten.
+ */
+class LongSplitTest {
+
+    private static final int SEEDS = 1;
+
+    /** Three times as long as stopped children are remembered while nobody is missed. */
+    private static final int MINUTES = 30;
+
+    @Test
+    void whatWasStoppedMeanwhileStaysStopped() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+            ChildKey key = stage.child(stage.c(), stage.b());
+            stage.run(key, stage.c());
+            stage.simulation().sides().split(List.of(stage.c()), 300, 6000);
+            stage.await("taken over", () -> stage.b().running().containsKey(key));
+            stage.simulation().client().stop(stage.a(), List.of(key));
+            stage.await("stopped", () -> stage.simulation().client().stopped().contains(key));
+            // it has never met the one that is missed
+            SimNode newcomer = stage.join();
+            stage.pass(MINUTES * 60_000);
+            stage.simulation().sides().heal();
+            for (int i = 0; i < 30_000; i++) {
+                stage.pass(1);
+                assertThat(stage.b().running()).as("on b, seed %d", seed).doesNotContainKey(key);
+                assertThat(newcomer.running()).as("on the newcomer, seed %d", seed).doesNotContainKey(key);
+            }
+            stage.simulation().alive().forEach((node) -> {
+                ChildRecord row = node.view().row(key);
+                assertThat(row == null || row.isRemoved()).as("%s, seed %d", row, seed).isTrue();
+                assertThat(node.running()).as("on %s, seed %d", node.name(), seed).doesNotContainKey(key);
+            });
+        });
+    }
+
+}

@@ -1,0 +1,160 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Most voters are lost, or seem to be: when the others may go on without them, and when
+ * not.
+ */
+class LostVotersStoriesTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final int SEEDS = 3;
+
+    /**
+     * However many members there are by then, and however long it is ago: those who are
+     * lost could go on elsewhere.
+     */
+    @ParameterizedTest
+    @MethodSource
+    void whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo(PartitionToleranceStrategy tolerance, int lost) {
+        Stage stage = new Stage(Seeds.one(), tolerance);
+        stage.run(KEY, stage.a());
+        Stream.of(stage.a(), stage.b()).limit(lost).forEach(stage.simulation()::kill);
+        stage.join();
+        stage.join();
+        stage.pass(60_000);
+        List<SimNode> alive = stage.simulation().alive();
+        assertThat(alive).hasSize(5 - lost).noneMatch((node) -> node.quorum().held());
+        stage.c().signal(new CoordinatorInput.ResetClusterSize(alive.size()));
+        stage.await("runs again", () -> alive.stream().anyMatch((node) -> node.active().containsKey(KEY)));
+    }
+
+    static Stream<Arguments> whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo() {
+        return Stream.of(Arguments.of(new MajorityQuorum(1, true), 2), Arguments.of(new StaticQuorum(2, false), 2),
+                Arguments.of(new DynamicQuorum(60, Duration.ofSeconds(30)), 2),
+                Arguments.of(new StaticQuorum(1, false), 1));
+    }
+
+    /** It does not have to wait until the others are missed. */
+    @Test
+    void whoSaysHowManyAreLeftMeansThoseWhoAnswer() {
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
+        stage.run(KEY, stage.a());
+        stage.lose((from, way) -> from != stage.c());
+        stage.await("no quorum", () -> !stage.c().quorum().held());
+        assertThat(stage.c().members()).hasSize(3);
+        stage.c().signal(new CoordinatorInput.ResetClusterSize(1));
+        stage.pass(100);
+        List.of(stage.a(), stage.b()).forEach(stage.simulation()::kill);
+        stage.awaitActive(KEY, stage.c());
+    }
+
+    @ParameterizedTest
+    @MethodSource("quorums")
+    void whenMostVotersComeBackAtOtherAddressesTheirNamesSaySo(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            stage.run(KEY, stage.a());
+            List<SimNode> lost = List.of(stage.a(), stage.b());
+            lost.forEach(stage.simulation()::kill);
+            lost.forEach(stage.simulation()::comeBackElsewhere);
+            stage.await("runs again",
+                    () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
+        });
+    }
+
+    /** One of them was started again where it was, or is where another one was. */
+    @ParameterizedTest
+    @MethodSource("quorums")
+    void whoComesBackAtTheAddressOfAVoterIsNotTheOneThatVoted(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            stage.run(KEY, stage.a());
+            List.of(stage.a(), stage.b()).forEach(stage.simulation()::kill);
+            boolean moved = seed % 2 == 0;
+            stage.simulation().comeBackElsewhere(moved ? stage.b() : stage.a());
+            stage.simulation().comeBackAt(moved ? stage.a() : stage.b(), stage.b());
+            stage.await("runs again",
+                    () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
+        });
+    }
+
+    static Stream<PartitionToleranceStrategy> quorums() {
+        return Stream.of(new MajorityQuorum(1, true), new MajorityQuorum(3, true), new StaticQuorum(2, false));
+    }
+
+    /** One of them was only frozen, and wakes when the others have gone on without it. */
+    @Test
+    void whoWakesAfterSomebodyCameByItsNameActsNoMore() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(1, true));
+            stage.run(KEY, stage.a());
+            stage.a().pause(Duration.ofSeconds(30));
+            stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+            stage.simulation().kill(stage.b());
+            List<SimNode> successors = Stream.of(stage.a(), stage.b())
+                .map(stage.simulation()::comeBackElsewhere)
+                .toList();
+            stage.pass(29_000);
+            assertThat(Stream.concat(successors.stream(), Stream.of(stage.c())))
+                .anyMatch((node) -> node.active().containsKey(KEY));
+            stage.pass(5000);
+            assertThat(stage.a().active()).isEmpty();
+            stage.simulation().sides().merge();
+            stage.awaitQuorum(stage.a(), stage.c());
+        });
+    }
+
+    /** They live, and are cut off. */
+    @Test
+    void nobodyIsTakenForGoneWhoseNameTwoHad() {
+        Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
+        stage.run(KEY, stage.a());
+        List<SimNode> others = List.of(stage.a(), stage.b());
+        List<SimNode> doubles = others.stream().map(stage.simulation()::comeBackElsewhere).toList();
+        stage.pass(300);
+        stage.simulation().sides().split(others, 5, 10);
+        stage.pass(60_000);
+        assertThat(stage.a().active()).containsKey(KEY);
+        assertThat(stage.c().quorum().held()).isFalse();
+        assertThat(doubles).noneMatch((node) -> node.quorum().held());
+    }
+
+    /** They do not hear each other, though the cluster has not parted yet. */
+    @Test
+    void nobodyBeginsAnewBesideVotersWhoAreEnough() {
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(1, true));
+        SimNode d = stage.join();
+        SimNode e = stage.join();
+        ChildKey key = stage.child(stage.a(), stage.b());
+        stage.run(key, stage.a());
+        List<SimNode> enough = List.of(stage.a(), stage.b(), stage.c());
+        stage.lose((from, way) -> enough.contains(from) != enough.stream().anyMatch(way::to));
+        stage.simulation().kill(e);
+        stage.simulation().comeBackElsewhere(e);
+        stage.simulation().join();
+        stage.simulation().join();
+        stage.pass(60_000);
+        assertThat(stage.a().active()).containsKey(key);
+        assertThat(d.quorum().held()).isFalse();
+    }
+
+}

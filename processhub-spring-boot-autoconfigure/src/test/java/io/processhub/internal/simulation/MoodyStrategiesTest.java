@@ -1,0 +1,62 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+import io.processhub.DistributionStrategy;
+import io.processhub.MigrationStrategy;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.RedundancyStrategy;
+import io.processhub.Seeds;
+import io.processhub.SynchronizationStrategy;
+import io.processhub.partition.Divergence;
+import io.processhub.partition.DynamicQuorum;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Lives of a cluster whose strategies of all five kinds throw now and then.
+ */
+class MoodyStrategiesTest {
+
+    private static final int SEEDS = 10;
+
+    private static final int MOST_SEEDS = 1000;
+
+    /**
+     * Asked before a hub starts, by its threads for children, or when people want
+     * something: BrokenStrategiesTest lets them throw.
+     */
+    private static final List<String> ASKED_ELSEWHERE = List.of("DistributionStrategy.shares",
+            "RedundancyStrategy.signals", "PartitionToleranceStrategy.resized",
+            "PartitionToleranceStrategy.arbiterOutage");
+
+    @Test
+    void whicheverMethodThrowsEverythingHoldsAndRunsInTheEnd() {
+        Set<String> thrown = new ConcurrentSkipListSet<>();
+        Seeds.play(SEEDS, (seed) -> play(seed, thrown));
+        Set<String> methods = new TreeSet<>();
+        for (Class<?> contract : List.of(DistributionStrategy.class, RedundancyStrategy.class, MigrationStrategy.class,
+                SynchronizationStrategy.class, PartitionToleranceStrategy.class)) {
+            Arrays.stream(contract.getMethods())
+                .forEach((method) -> methods.add(contract.getSimpleName() + "." + method.getName()));
+        }
+        methods.removeAll(ASKED_ELSEWHERE);
+        // some are asked in few lives; these fixed seeds are known to reach them
+        for (long seed = SEEDS; seed < MOST_SEEDS && !thrown.equals(methods); seed++) {
+            play(seed, thrown);
+        }
+        assertThat(thrown).isEqualTo(methods);
+    }
+
+    private static void play(long seed, Set<String> thrown) {
+        Chaos.moody(seed, new Divergence(), thrown);
+        Chaos.moody(seed, new DynamicQuorum(51, Duration.ofSeconds(30)), thrown);
+    }
+
+}

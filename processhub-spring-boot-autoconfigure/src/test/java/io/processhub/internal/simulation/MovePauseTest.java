@@ -1,0 +1,94 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.RedundancyStrategy;
+import io.processhub.Seeds;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.partition.Divergence;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Somebody wants children to stay where they run for a while. */
+class MovePauseTest {
+
+    private static final Duration SOON = Duration.ofSeconds(4);
+
+    private static final int CHILDREN = 60;
+
+    private final Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());
+
+    /** Two members that run all children, and may not move them. */
+    private List<SimNode> paused(RedundancyStrategy redundancy) {
+        this.simulation.setup().replicateBy(redundancy);
+        this.simulation.setup().calmChildren();
+        List<SimNode> members = List.of(this.simulation.join(), this.simulation.join());
+        this.simulation.network().calm();
+        this.simulation.run(SOON);
+        this.simulation.client()
+            .start(members.getFirst(),
+                    IntStream.range(0, CHILDREN).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList());
+        this.simulation.run(SOON);
+        members.getFirst().signal(new CoordinatorInput.PauseMoves(true));
+        this.simulation.run(SOON);
+        return members;
+    }
+
+    private void goOn(SimNode member) {
+        member.signal(new CoordinatorInput.PauseMoves(false));
+        this.simulation.run(SOON);
+    }
+
+    @Test
+    void childrenStayUntilTheyMayMoveAlsoOnMembersThatComeLater() {
+        List<SimNode> members = paused(new Singularity());
+        SimNode second = members.getLast();
+        Map<ChildKey, Long> before = second.running();
+        SimNode third = this.simulation.join();
+        this.simulation.run(SOON);
+        assertThat(second.running()).isEqualTo(before).isNotEmpty();
+        assertThat(third.running()).isEmpty();
+
+        // whoever is lost loses neither its children nor the wish
+        this.simulation.crash(members.getFirst());
+        this.simulation.run(Duration.ofSeconds(20));
+        Map<ChildKey, Long> taken = third.running();
+        assertThat(second.running()).containsAllEntriesOf(before).hasSize(CHILDREN - taken.size());
+        SimNode fourth = this.simulation.join();
+        this.simulation.run(SOON);
+        assertThat(fourth.running()).isEmpty();
+        assertThat(third.running()).isEqualTo(taken).isNotEmpty();
+
+        goOn(fourth);
+        assertThat(fourth.running()).isNotEmpty();
+        this.simulation.settling().settle(true);
+    }
+
+    /** Whoever stands by takes over, though the strategy would name others by now. */
+    @Test
+    void aWarmStandbyIsNotForgottenForMembersThatCameMeanwhile() {
+        List<SimNode> members = paused(
+                new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        SimNode first = members.getFirst();
+        Map<ChildKey, Long> before = first.running();
+        assertThat(before).hasSize(CHILDREN);
+        this.simulation.join();
+        this.simulation.join();
+        this.simulation.run(SOON);
+        members.getLast().drain();
+        this.simulation.run(SOON);
+        assertThat(first.view().list(null, "", CHILDREN)).hasSize(CHILDREN)
+            .allSatisfy((row) -> assertThat(row.active().orElseThrow().member()).isEqualTo(first.id()));
+        goOn(first);
+        assertThat(first.running()).hasSizeLessThan(CHILDREN);
+        this.simulation.settling().settle(true);
+    }
+
+}

@@ -1,0 +1,114 @@
+package io.processhub.internal.simulation;
+
+import java.lang.reflect.InvocationTargetException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Lives of a cluster under quorum strategies. */
+class QuorumSimulationTest {
+
+    private static final int SEEDS = 8;
+
+    /** Within so many seeds each mistake is found, though most need a few only. */
+    private static final long MOST_SEEDS = 1000;
+
+    /**
+     * The search begins with the seed that found a mistake before. That only saves time.
+     */
+    private static final Map<Mutant, Integer> FOUND_BY = Map.of(Mutant.NO_WAIT, 35, Mutant.LATE_ANSWERS, 142,
+            Mutant.UNFENCED, 26, Mutant.RULED_BLINDLY, 9, Mutant.SILENT_TAKEN_FOR_DEAD, 331, Mutant.LATE_BEFORE_ARBITER,
+            20);
+
+    private static void play(int seeds, LongUnaryOperator life) {
+        assertThat(Seeds.sum(seeds, life)).as("calls that were answered").isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("strategies")
+    void noTwoAreEverActiveEpochsGrowAndNothingIsLost(PartitionToleranceStrategy tolerance) {
+        play(SEEDS, (seed) -> Chaos.runForSafety(seed, tolerance));
+    }
+
+    @ParameterizedTest
+    @MethodSource("strategies")
+    void membersFightForChildren(PartitionToleranceStrategy tolerance) {
+        play(SEEDS / 2, (seed) -> Chaos.fight(seed, tolerance));
+    }
+
+    @ParameterizedTest
+    @MethodSource("strategies")
+    void membersComeBackAtOtherAddresses(PartitionToleranceStrategy tolerance) {
+        play(SEEDS / 5, (seed) -> Chaos.comingBackElsewhere(seed, tolerance));
+    }
+
+    @ParameterizedTest
+    @MethodSource("strategies")
+    void membersAreHeardByTheEldestOnly(PartitionToleranceStrategy tolerance) {
+        play(SEEDS / 5, (seed) -> Chaos.secluding(seed, tolerance));
+    }
+
+    @Test
+    void everyChildRunsAgainAfterStarvedMembersMerge() {
+        play(SEEDS, (seed) -> Chaos.starving(seed, new MajorityQuorum(5, true)));
+    }
+
+    static Stream<PartitionToleranceStrategy> strategies() {
+        return Stream.of(new MajorityQuorum(1, true), new StaticQuorum(2, false),
+                new DynamicQuorum(50, Duration.ofSeconds(30)));
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void aClusterGrowsToSevenAndShrinksToOne(PartitionToleranceStrategy tolerance) {
+        play(SEEDS / 5, (seed) -> Chaos.growAndShrink(seed, tolerance));
+    }
+
+    static Stream<PartitionToleranceStrategy> aClusterGrowsToSevenAndShrinksToOne() {
+        return Stream.of(new MajorityQuorum(1, true), new DynamicQuorum(50, Duration.ofSeconds(30)),
+                new StaticQuorum(3, false), new MajorityQuorum(5, true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakesInLives")
+    void aMistakeInTheProtocolIsFound(Mutant mutant) throws ReflectiveOperationException {
+        MutantLoader loader = new MutantLoader(mutant);
+        long found = FOUND_BY.getOrDefault(mutant, 0);
+        long end = found + MOST_SEEDS;
+        while (found < end && !isFound(loader, found)) {
+            found++;
+        }
+        System.out.println(mutant + " found by seed " + found);
+        assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
+        assertThat(found).as("seed that finds %s", mutant).isLessThan(end);
+    }
+
+    /** All but those that take a {@link Story}, see {@link VotingStoriesTest}. */
+    static Stream<Mutant> mistakesInLives() {
+        return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.story() == null);
+    }
+
+    private static boolean isFound(MutantLoader loader, long seed) throws ReflectiveOperationException {
+        try {
+            loader.run(seed);
+            return false;
+        }
+        catch (InvocationTargetException ex) {
+            return true;
+        }
+    }
+
+}

@@ -1,0 +1,253 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.CoordinatorInput;
+
+/**
+ * The courses that a life can take: who joins, which {@link Mishaps} follow each other,
+ * and how it ends.
+ */
+final class RandomLife {
+
+    private static final int ACTIONS = 30;
+
+    private final Simulation simulation;
+
+    private final Random random;
+
+    private final Mishaps mishaps;
+
+    private boolean operates;
+
+    private boolean secludes;
+
+    private boolean stops;
+
+    private boolean changes;
+
+    RandomLife(Simulation simulation) {
+        this.simulation = simulation;
+        this.random = simulation.scheduler().random();
+        this.mishaps = new Mishaps(simulation);
+    }
+
+    Simulation simulation() {
+        return this.simulation;
+    }
+
+    Mishaps mishaps() {
+        return this.mishaps;
+    }
+
+    Random random() {
+        return this.random;
+    }
+
+    /** Operators cordon, weigh and rebalance, too. */
+    void withOperators() {
+        this.operates = true;
+    }
+
+    /** Members are secluded, too. */
+    void withSeclusions() {
+        this.secludes = true;
+    }
+
+    /** Many children are stopped, too. */
+    void withStops() {
+        this.stops = true;
+    }
+
+    /** Children are given other arguments, too. */
+    void withChanges() {
+        this.changes = true;
+    }
+
+    void play() {
+        int members = 1 + this.random.nextInt(5);
+        for (int i = 0; i < members; i++) {
+            this.simulation.join();
+        }
+        this.simulation.meet();
+        for (int i = 0; i < ACTIONS; i++) {
+            this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
+            this.mishaps.act();
+            if (this.operates) {
+                this.mishaps.operate(this.mishaps.any(this.simulation.alive()));
+            }
+            if (this.secludes && this.random.nextInt(5) == 0) {
+                this.mishaps.seclude(this.mishaps.any(this.simulation.alive()));
+            }
+            if (this.stops && this.random.nextInt(3) == 0) {
+                this.mishaps.stop(this.mishaps.any(this.simulation.alive()));
+            }
+            if (this.changes) {
+                this.mishaps.change(this.mishaps.any(this.simulation.alive()));
+            }
+        }
+        if (this.operates) {
+            this.simulation.alive().forEach((node) -> node.cordon(false));
+            this.simulation.settling().settle(true, this::resumeMoves);
+        }
+        else {
+            this.simulation.settling().settle(true);
+        }
+    }
+
+    /**
+     * Whoever ends a pause has to have heard of it, also from a member that was frozen or
+     * cut off.
+     */
+    private void resumeMoves() {
+        this.simulation.run(Duration.ofSeconds(15));
+        this.mishaps.any(this.simulation.alive()).signal(new CoordinatorInput.PauseMoves(false));
+    }
+
+    void live(int actions) {
+        for (int i = 0; i < actions; i++) {
+            while (this.simulation.alive().size() < 5) {
+                this.simulation.join();
+            }
+            this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
+            this.mishaps.act();
+        }
+        this.simulation.settling().settle(true);
+    }
+
+    void fight() {
+        this.simulation.setup().setClocks(Duration.ofMillis(100));
+        int members = 3 + this.random.nextInt(3);
+        for (int i = 0; i < members; i++) {
+            this.simulation.join();
+        }
+        this.simulation.meet();
+        for (int i = 0; i < 60; i++) {
+            if (i % 10 == 0) {
+                this.simulation.client()
+                    .start(this.mishaps.any(this.simulation.alive()),
+                            Mishaps.KEYS.stream().limit(2).map(Simulation::spec).toList());
+            }
+            this.simulation.run(Duration.ofMillis(this.random.nextInt(700)));
+            this.mishaps.strike(this.mishaps.any(this.simulation.alive()));
+        }
+    }
+
+    /**
+     * Five members on a starved machine: they pause for about a lease again and again, so
+     * quorums flap and map calls are late or lost, during a partition and its merge.
+     */
+    void starve() {
+        for (int i = 0; i < 5; i++) {
+            this.simulation.join();
+        }
+        this.simulation.meet();
+        this.simulation.client()
+            .start(this.simulation.alive().getFirst(), Mishaps.KEYS.stream().map(Simulation::spec).toList());
+        this.simulation.run(Duration.ofSeconds(3));
+        this.simulation.network().lossy(true);
+        this.simulation.network().loseCalls(0.7);
+        starveFor(3);
+        this.simulation.sides().split();
+        starveFor(6 + this.random.nextInt(10));
+        this.simulation.sides().heal();
+        starveFor(8 + this.random.nextInt(12));
+        // Later faults could repair by chance what the merge left behind.
+        this.simulation.network().loseCalls(0);
+        this.simulation.network().calm();
+        this.simulation.settling().settleAlone();
+    }
+
+    private void starveFor(int seconds) {
+        for (int i = 0; i < seconds * 4; i++) {
+            SimNode node = this.mishaps.any(this.simulation.alive());
+            if (!node.isPaused()) {
+                node.pause(Duration.ofMillis(200 + this.random.nextInt(1300)));
+            }
+            this.simulation.run(Duration.ofMillis(250));
+        }
+    }
+
+    void renew() {
+        int members = 2 + this.random.nextInt(3);
+        for (int i = 0; i < members; i++) {
+            this.simulation.join();
+        }
+        this.simulation.meet();
+        this.simulation.client()
+            .start(this.simulation.alive().getFirst(), Mishaps.KEYS.stream().map(Simulation::spec).toList());
+        for (int i = 0; i < 10; i++) {
+            this.simulation.run(Duration.ofSeconds(1 + this.random.nextInt(12)));
+            List<ChildKey> keys = this.mishaps.some();
+            this.simulation.network().loseAnswers(0.5);
+            this.mishaps.stop(this.mishaps.any(this.simulation.alive()), keys);
+            this.simulation.run(Duration.ofMillis(100 + this.random.nextInt(3000)));
+            this.simulation.network().loseAnswers(0);
+            List<ChildKey> stopped = keys.stream().filter(this.simulation.sides()::isStopped).toList();
+            SimNode node = this.mishaps.any(this.simulation.alive());
+            this.simulation.note("start anew at " + node.name() + " " + stopped);
+            this.simulation.client().startAnew(node, stopped.stream().map(Simulation::spec).toList());
+        }
+        this.simulation.settling().settle(false);
+    }
+
+    void comeBackElsewhere() {
+        int members = 3 + this.random.nextInt(3);
+        for (int i = 0; i < members; i++) {
+            this.simulation.join();
+        }
+        this.simulation.meet();
+        int doubled = this.random.nextInt(30);
+        for (int i = 0; i < 30; i++) {
+            if (i % 5 == 0) {
+                this.simulation.client()
+                    .start(this.mishaps.any(this.simulation.alive()),
+                            Mishaps.KEYS.stream().limit(2).map(Simulation::spec).toList());
+            }
+            this.simulation.run(Duration.ofMillis(this.random.nextInt((this.random.nextInt(4) == 0) ? 25_000 : 700)));
+            if (i == doubled) {
+                this.mishaps.doubleName(this.mishaps.any(this.simulation.alive()));
+            }
+            else if (this.random.nextInt(3) == 0) {
+                List<SimNode> nodes = new ArrayList<>(this.simulation.alive());
+                Collections.shuffle(nodes, this.random);
+                nodes.subList(0, this.random.nextInt(nodes.size())).forEach(this.mishaps::comeBackElsewhere);
+            }
+            else {
+                this.mishaps.strike(this.mishaps.any(this.simulation.alive()));
+            }
+        }
+    }
+
+    void growAndShrink() {
+        this.simulation.join();
+        this.simulation.meet();
+        this.simulation.client()
+            .start(this.simulation.alive().getFirst(), Mishaps.KEYS.stream().map(Simulation::spec).toList());
+        while (this.simulation.alive().size() < 7) {
+            this.mishaps.pass();
+            this.simulation.join();
+        }
+        this.mishaps.pass();
+        // a goodbye that is lost looks like a crash: nobody can promise anything then
+        this.simulation.network().reliable();
+        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() > 1) {
+            this.mishaps.leave(this.mishaps.any(this.simulation.alive().stream().filter(SimNode::isStaying).toList()));
+            if (this.random.nextBoolean()) {
+                this.mishaps.pass();
+            }
+        }
+        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() < this.simulation.setup()
+            .leastMembers()) {
+            this.mishaps.pass();
+            this.simulation.join();
+        }
+        this.simulation.settling().settle(false);
+    }
+
+}

@@ -1,0 +1,129 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.RedundancyStrategy;
+import io.processhub.Role;
+import io.processhub.Seeds;
+import io.processhub.migration.HotSwap;
+import io.processhub.partition.Divergence;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Replication.Factor;
+import io.processhub.redundancy.Replication.Model;
+import io.processhub.redundancy.Replication.Signal;
+import io.processhub.redundancy.Singularity;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+/**
+ * Lives of a cluster whose children have replicas: never more than they may have, never
+ * two active ones where one does the work, and in the end as many as there should be, on
+ * their owners, one of them active.
+ */
+class ReplicationSimulationTest {
+
+    private static final int SEEDS = 2;
+
+    private static void play(int seeds, LongUnaryOperator life) {
+        assertThat(Seeds.sum(seeds, life)).as("calls that were answered").isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void asManyReplicasRunAsThereShouldBeAndOneIsActive(PartitionToleranceStrategy tolerance,
+            RedundancyStrategy strategy) {
+        play(SEEDS, (seed) -> Chaos.replicating(seed, null, tolerance, strategy));
+    }
+
+    static Stream<Arguments> asManyReplicasRunAsThereShouldBeAndOneIsActive() {
+        return tolerances().flatMap((tolerance) -> Stream.of(Model.values())
+            .flatMap((model) -> Stream.of(new Factor(2), new Factor(3), Factor.CLUSTER_SIZE)
+                .map((factor) -> arguments(tolerance, new Replication(factor, model, Signal.NONE)))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void childrenThatCannotRunWhereTheyBelongAreTriedElsewhereAndNeverTwice(PartitionToleranceStrategy tolerance) {
+        play(4 * SEEDS, (seed) -> Chaos.relocating(seed, tolerance, (seed % 2 == 0) ? new Singularity()
+                : new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE)));
+    }
+
+    private static Stream<PartitionToleranceStrategy> tolerances() {
+        return Stream.of(new Divergence(), new MajorityQuorum(1, true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void whoBecomesActiveGoesOnFromTheNewestStateThatWasKept(PartitionToleranceStrategy tolerance) {
+        long promotions = Seeds.sum(2 * SEEDS, (seed) -> Chaos.promotions(seed, tolerance));
+        assertThat(promotions).as("replicas that went on from what another one had kept").isPositive();
+    }
+
+    /** One of them leaves in order, and hands its states over; the other one crashes. */
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void theActiveRoleStaysWhereItIsWhenMembersComeBack(PartitionToleranceStrategy tolerance) {
+        Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
+        simulation.network().calm();
+        simulation.setup().moveBy(new HotSwap(true));
+        simulation.setup().replicateBy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));
+        List<SimNode> nodes = Stream.generate(simulation::join).limit(4).toList();
+        simulation.run(Duration.ofSeconds(20));
+        simulation.client()
+            .start(nodes.getFirst(),
+                    IntStream.range(0, 40).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList());
+        simulation.run(Duration.ofSeconds(10));
+        nodes.get(1).drain();
+        comeBack(simulation, nodes.get(1));
+        simulation.crash(nodes.get(2));
+        comeBack(simulation, nodes.get(2));
+    }
+
+    private static void comeBack(Simulation simulation, SimNode node) {
+        simulation.run(Duration.ofSeconds(40));
+        assertThat(node.isAlive()).isFalse();
+        Map<ChildKey, Claim> before = actives(simulation);
+        assertThat(before).hasSize(40);
+        simulation.succeed(node);
+        simulation.run(Duration.ofSeconds(40));
+        assertThat(actives(simulation)).isEqualTo(before);
+    }
+
+    private static Map<ChildKey, Claim> actives(Simulation simulation) {
+        Map<ChildKey, Claim> active = new TreeMap<>();
+        simulation.alive().forEach((node) -> node.children().replicas().forEach((key, claim) -> {
+            if (claim.role() == Role.ACTIVE) {
+                active.put(key, claim);
+            }
+        }));
+        return active;
+    }
+
+    @ParameterizedTest
+    @MethodSource("quorums")
+    void membersFightForTheActiveRole(PartitionToleranceStrategy tolerance) {
+        play(2 * SEEDS, (seed) -> Chaos.fightForRoles(seed, tolerance));
+    }
+
+    static Stream<PartitionToleranceStrategy> quorums() {
+        return Stream.of(new MajorityQuorum(1, true), new StaticQuorum(2, false),
+                new DynamicQuorum(50, Duration.ofSeconds(30)));
+    }
+
+}

@@ -1,0 +1,176 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+import io.processhub.internal.protocol.ArbiterRecord;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.VoterSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The database that says who votes: slow or away for all or for some, with a clock of its
+ * own, and sometimes it decides without being able to say so.
+ */
+final class SimArbiter {
+
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
+
+    private final Scheduler scheduler;
+
+    private final SimClock clock;
+
+    private final Map<SimNode, Instant> cutOff = new HashMap<>();
+
+    private Instant awayUntil = Instant.MIN;
+
+    private boolean slow;
+
+    private boolean calm;
+
+    private @Nullable VoterSet last;
+
+    private @Nullable VoterSet before;
+
+    private boolean seen;
+
+    private Instant confirmedAt = Instant.MIN;
+
+    private Duration timeout = Duration.ZERO;
+
+    private long rulings;
+
+    private long requests;
+
+    private Duration offset = Duration.ZERO;
+
+    private boolean ignoresWrites;
+
+    SimArbiter(Scheduler scheduler, SimClock clock) {
+        this.scheduler = scheduler;
+        this.clock = clock;
+    }
+
+    /** How often it has said anew who votes. */
+    long rulings() {
+        return this.rulings;
+    }
+
+    /** Return the number of requests that members have sent. */
+    long requests() {
+        return this.requests;
+    }
+
+    /** Step the database's clock forward, or back if the duration is negative. */
+    void stepClock(Duration step) {
+        this.offset = this.offset.plus(step);
+    }
+
+    /** Let every write succeed without changing the row, as a row-level policy can. */
+    void ignoreWrites(boolean ignore) {
+        this.ignoresWrites = ignore;
+    }
+
+    private Instant now() {
+        return this.clock.now().plus(this.offset);
+    }
+
+    void ask(SimNode node, Effect.AskArbiter question) {
+        this.requests++;
+        int slowest = (this.slow && !this.calm) ? 1200 : 20;
+        Duration there = this.scheduler.millis(0, slowest);
+        Duration back = this.scheduler.millis(0, slowest);
+        Instant limit = this.scheduler.now().plus(TIME_LIMIT);
+        boolean[] answered = { false };
+        this.scheduler.after(there, () -> {
+            if (!isAway(node)) {
+                ArbiterRecord ruling = decide(question);
+                this.scheduler.after(back, () -> {
+                    if (!isAway(node) && this.scheduler.now().isBefore(limit)) {
+                        answered[0] = true;
+                        node.signal(new CoordinatorInput.Ruled(ruling, null));
+                    }
+                });
+            }
+        });
+        this.scheduler.at(limit, () -> {
+            if (!answered[0]) {
+                node.signal(new CoordinatorInput.Ruled(null, "no answer within 1 s"));
+            }
+        });
+    }
+
+    private @Nullable ArbiterRecord decide(Effect.AskArbiter question) {
+        VoterSet present = this.last;
+        long number = (present == null) ? 0 : present.term().ballot();
+        VoterSet next = question.next();
+        boolean current = !this.ignoresWrites && isCurrent(question.number(), number);
+        if (current && next != null && isUnchanged(question.confirmedAt())) {
+            this.before = present;
+            this.last = next;
+            this.seen = false;
+            this.timeout = question.timeout();
+            this.confirmedAt = now();
+            this.rulings++;
+        }
+        else if (current && next == null) {
+            this.seen = true;
+            this.timeout = question.timeout();
+            this.confirmedAt = now();
+        }
+        VoterSet now = this.last;
+        return (now == null) ? null : new ArbiterRecord(now, this.seen, this.confirmedAt, now(), this.timeout);
+    }
+
+    private boolean isUnchanged(@Nullable Instant expected) {
+        return expected == null || expected.equals(this.confirmedAt);
+    }
+
+    /** A ruling makes place only for whoever knows it; changed by a {@link Mutant}. */
+    private static boolean isCurrent(long named, long present) {
+        return named == present;
+    }
+
+    private boolean isAway(SimNode node) {
+        Instant now = this.scheduler.now();
+        return !this.calm
+                && (now.isBefore(this.awayUntil) || now.isBefore(this.cutOff.getOrDefault(node, Instant.MIN)));
+    }
+
+    /** Nobody reaches it for a while. */
+    void away(Duration duration) {
+        this.awayUntil = this.scheduler.now().plus(duration);
+    }
+
+    /** One member does not reach it for a while. */
+    void cut(SimNode node, Duration duration) {
+        this.cutOff.put(node, this.scheduler.now().plus(duration));
+    }
+
+    void slow(boolean slow) {
+        this.slow = slow;
+    }
+
+    /**
+     * A replica takes over that has not heard of the last ruling.
+     * @return false if that happens no more
+     */
+    boolean failOver() {
+        if (!this.calm) {
+            this.last = this.before;
+            this.timeout = Duration.ZERO;
+            this.seen = true;
+        }
+        return !this.calm;
+    }
+
+    /** From now on it answers everyone, and soon. */
+    void calm() {
+        this.slow = false;
+        this.calm = true;
+    }
+
+}

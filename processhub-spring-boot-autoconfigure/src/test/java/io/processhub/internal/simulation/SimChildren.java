@@ -1,0 +1,288 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.Claim;
+import io.processhub.Role;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads of children on one member, as the runtime would start, run and stop them.
+ */
+final class SimChildren {
+
+    private final Simulation simulation;
+
+    private final Scheduler scheduler;
+
+    private final SimNode node;
+
+    private final Map<ChildKey, SimChild> children = new TreeMap<>();
+
+    private final Map<ChildKey, Instant> limits = new TreeMap<>();
+
+    private long changes;
+
+    SimChildren(Simulation simulation, Scheduler scheduler, SimNode node) {
+        this.simulation = simulation;
+        this.scheduler = scheduler;
+        this.node = node;
+    }
+
+    @Nullable SimChild find(ChildKey key) {
+        return this.children.get(key);
+    }
+
+    boolean isEmpty() {
+        return this.children.isEmpty();
+    }
+
+    void clear() {
+        this.children.clear();
+    }
+
+    /** Tells those in the active role that have no limit, or one that is still ahead. */
+    void forEachActive(Predicate<Instant> isAhead, BiConsumer<ChildKey, Long> consumer) {
+        this.children.forEach((key, child) -> {
+            if (!child.isStopping() && !child.isRetiring() && child.claim().role() == Role.ACTIVE
+                    && (this.limits.isEmpty() || isAhead.test(this.limits.getOrDefault(key, Instant.MAX)))) {
+                consumer.accept(key, child.epoch());
+            }
+        });
+    }
+
+    /** Changes whenever children start or end here. */
+    long changes() {
+        return this.changes;
+    }
+
+    /** Children that have a thread here, with their epochs. */
+    Map<ChildKey, Long> running() {
+        Map<ChildKey, Long> running = new TreeMap<>();
+        this.children.forEach((key, child) -> running.put(key, child.epoch()));
+        return running;
+    }
+
+    /** Arguments with which the children here were started. */
+    Map<ChildKey, Object> args() {
+        Map<ChildKey, Object> args = new TreeMap<>();
+        this.children.forEach((key, child) -> args.put(key, child.args()));
+        return args;
+    }
+
+    /** Whether a child was told to return so that it can move. */
+    boolean isFreezing(ChildKey key) {
+        SimChild child = this.children.get(key);
+        return child != null && child.isFreezing();
+    }
+
+    /** Whether a child runs here only until its successor does. */
+    boolean isRetiring(ChildKey key) {
+        SimChild child = this.children.get(key);
+        return child != null && child.isRetiring();
+    }
+
+    /** What the threads here run under. */
+    Map<ChildKey, Claim> replicas() {
+        Map<ChildKey, Claim> replicas = new TreeMap<>();
+        this.children.forEach((key, child) -> replicas.put(key, child.claim()));
+        return replicas;
+    }
+
+    /** Whether a child runs here that was not told to stop. */
+    boolean isWorking() {
+        return this.children.values().stream().anyMatch((child) -> !child.isStopping());
+    }
+
+    void limit(Effect.Limit limit) {
+        if (limit.until() == null) {
+            this.limits.remove(limit.key());
+        }
+        else {
+            this.limits.put(limit.key(), limit.until());
+        }
+    }
+
+    /** Somebody else may get the child from now on. */
+    void retire(ChildKey key) {
+        SimChild child = this.children.get(key);
+        if (child != null && !child.isStopping()) {
+            child.retire();
+        }
+    }
+
+    void prepare(Effect.PrepareChild prepare) {
+        String failure = this.simulation.setup().isChildDifficult(0.05) ? "its constructor failed" : null;
+        this.scheduler.after(this.scheduler.millis(0, 50),
+                () -> this.node.signal(new CoordinatorInput.ChildPrepared(prepare.spec().key(), failure)));
+    }
+
+    void start(Effect.StartChild start) {
+        SimChild child = new SimChild(start);
+        this.changes++;
+        this.simulation.trace(child.key(), this.node.name(), "starts " + child);
+        this.limits.remove(child.key());
+        SimChild old = this.children.put(child.key(), child);
+        if (old != null && this.simulation.bug() == null) {
+            throw new AssertionError(this.node.name() + " started " + child.key() + " twice");
+        }
+        this.scheduler.after(this.scheduler.millis(0, 50), () -> up(child));
+    }
+
+    private void up(SimChild child) {
+        if (isCurrent(child) && !child.isStopping() && this.simulation.setup().isStartFailing()) {
+            exit(child, new ExitReason.Failed("cannot be built"));
+        }
+        else if (isCurrent(child)) {
+            child.up(open(child));
+            if (hasState(child)) {
+                this.simulation.memory().continued(child, this.node);
+            }
+            this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation()));
+            work(child);
+        }
+    }
+
+    /** The newest state; a replica that stands by does not shut out the active one. */
+    private long open(SimChild child) {
+        return this.node.side().states().open(child.key(), child.startId(), child.isActive() ? child.epoch() : 0);
+    }
+
+    /** There is one state, that of the only active replica. */
+    private boolean hasState(SimChild child) {
+        return this.simulation.setup().hasOneActive() && child.isActive();
+    }
+
+    private void work(SimChild child) {
+        this.scheduler.after(this.scheduler.millis(20, 400), () -> {
+            if (isCurrent(child)) {
+                if (!this.node.isPaused()) {
+                    child.work();
+                    checkpoint(child);
+                }
+                work(child);
+            }
+        });
+    }
+
+    /** Sometimes it keeps what it has counted; that takes a while. */
+    private void checkpoint(SimChild child) {
+        if (child.isUp() && hasState(child) && this.scheduler.chance(0.3)) {
+            this.scheduler.after(this.scheduler.millis(0, 50), () -> keep(child));
+        }
+    }
+
+    /** A state is acknowledged if it is that of the claim which opened it last. */
+    private void keep(SimChild child) {
+        if (isCurrent(child) && !this.node.isPaused() && child.isUp() && hasState(child)
+                && save(child, child.count())) {
+            this.simulation.memory().acknowledged(child, this.node.side());
+        }
+    }
+
+    void follow(Effect.ChangeClaim change) {
+        SimChild child = this.children.get(change.key());
+        if (child != null && child.is(change.epoch(), change.incarnation())) {
+            this.simulation.trace(change.key(), this.node.name(), "follows " + change.claim());
+            boolean standsBy = !child.isActive() && child.isUp();
+            child.follow(change.claim());
+            this.limits.remove(change.key());
+            this.changes++;
+            if (standsBy && hasState(child)) {
+                child.awaitState();
+                this.scheduler.after(this.scheduler.millis(0, 50), () -> promote(child, change.claim()));
+            }
+        }
+    }
+
+    /** It does not work before it has its state. */
+    private void promote(SimChild child, Claim claim) {
+        if (isCurrent(child) && child.claim() == claim) {
+            long newest = open(child);
+            child.up((this.simulation.bug() == Bug.PROMOTED_FROM_MEMORY) ? child.count() : newest);
+            this.simulation.memory().promoted(child, this.node);
+        }
+    }
+
+    boolean isCurrent(SimChild child) {
+        return this.node.isAlive() && this.children.get(child.key()) == child;
+    }
+
+    boolean save(SimChild child, long count) {
+        return this.node.isAlive()
+                && this.node.side().states().save(child.key(), child.startId(), child.epoch(), count);
+    }
+
+    void stop(Effect.StopChild stop) {
+        SimChild child = this.children.get(stop.key());
+        if (child == null || !child.is(stop.epoch(), stop.incarnation())) {
+            return;
+        }
+        child.stop();
+        this.simulation.trace(stop.key(), this.node.name(), "stops " + child);
+        int longest = this.simulation.setup().isChildDifficult(0.02) ? 9000 : 100;
+        if (longest > 5000) {
+            this.scheduler.after(Duration.ofSeconds(5), () -> {
+                if (isCurrent(child)) {
+                    this.node
+                        .signal(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "stack"));
+                }
+            });
+        }
+        if (this.simulation.bug() == Bug.RELEASED_BEFORE_STOPPED) {
+            this.scheduler.after(this.scheduler.millis(0, 20), () -> report(child, new ExitReason.Stopped()));
+        }
+        this.scheduler.after(this.scheduler.millis(0, longest), () -> end(child));
+    }
+
+    /** Its last words are kept before anyone hears that it has ended. */
+    private void end(SimChild child) {
+        keep(child);
+        exit(child, new ExitReason.Stopped());
+    }
+
+    /** A child fails by itself. */
+    void fail(ChildKey key) {
+        SimChild child = this.children.get(key);
+        if (child != null && !child.isStopping() && !this.node.isPaused()) {
+            exit(child, new ExitReason.Failed("boom"));
+        }
+    }
+
+    void exit(SimChild child, ExitReason reason) {
+        if (!isCurrent(child)) {
+            return;
+        }
+        if (this.node.isPaused()) {
+            this.scheduler.after(this.scheduler.millis(50, 100), () -> exit(child, reason));
+            return;
+        }
+        this.children.remove(child.key());
+        this.simulation.trace(child.key(), this.node.name(), "ended " + child);
+        report(child, reason);
+    }
+
+    private void report(SimChild child, ExitReason reason) {
+        this.node
+            .signal(new CoordinatorInput.ChildExited(child.key(), child.startEpoch(), child.incarnation(), reason));
+        if (this.simulation.bug() == Bug.STALE_EXIT) {
+            this.scheduler.after(this.scheduler.millis(100, 3000), () -> {
+                SimChild now = this.children.get(child.key());
+                if (now != null) {
+                    this.node.signal(
+                            new CoordinatorInput.ChildExited(child.key(), now.startEpoch(), now.incarnation(), reason));
+                }
+            });
+        }
+    }
+
+}

@@ -1,0 +1,91 @@
+package io.processhub.internal.simulation;
+
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.restart.ExitReason;
+
+/**
+ * How a child on one member returns, saves its state and ends so that it can move, or
+ * refuses to.
+ */
+final class SimHandover {
+
+    private final Simulation simulation;
+
+    private final Scheduler scheduler;
+
+    private final SimNode node;
+
+    private final SimChildren children;
+
+    SimHandover(Simulation simulation, Scheduler scheduler, SimNode node, SimChildren children) {
+        this.simulation = simulation;
+        this.scheduler = scheduler;
+        this.node = node;
+        this.children = children;
+    }
+
+    void freeze(Effect.FreezeChild freeze) {
+        SimChild child = this.children.find(freeze.key());
+        if (child == null || !child.is(freeze.epoch(), freeze.incarnation()) || child.isStopping()) {
+            return;
+        }
+        this.simulation.trace(child.key(), this.node.name(), "freezes " + child);
+        if (!freeze.forced() && this.simulation.setup().isChildDifficult(this.simulation.setup().chanceOfDeferral())) {
+            refuse(child, true);
+            return;
+        }
+        child.freeze();
+        this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
+    }
+
+    private void refuse(SimChild child, boolean deferred) {
+        this.scheduler.after(this.scheduler.millis(0, 50), () -> {
+            if (this.children.isCurrent(child) && child.isFreezing() != deferred) {
+                child.thaw();
+                this.node.signal(new CoordinatorInput.MoveRefused(child.key(), child.startEpoch(), child.incarnation(),
+                        deferred, "not now"));
+            }
+        });
+    }
+
+    private void export(SimChild child) {
+        if (!this.children.isCurrent(child) || !child.isFreezing()) {
+            return;
+        }
+        if (this.node.isPaused()) {
+            this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
+        }
+        else if (this.simulation.setup().isChildDifficult(0.1)) {
+            refuse(child, false);
+        }
+        else if (!child.isUp()) {
+            this.children.exit(child, new ExitReason.Stopped());
+        }
+        else if (this.simulation.bug() == Bug.EXIT_BEFORE_SAVED) {
+            this.simulation.memory().handedOver(child, this.node.side());
+            this.scheduler.after(this.scheduler.millis(0, 300), () -> this.children.save(child, child.count()));
+            this.children.exit(child, new ExitReason.Stopped());
+        }
+        else {
+            this.scheduler.after(this.scheduler.millis(0, 50), () -> saved(child, child.count()));
+        }
+    }
+
+    private void saved(SimChild child, long count) {
+        if (!this.children.isCurrent(child) || !child.isFreezing()) {
+            return;
+        }
+        boolean saved = this.children.save(child, count);
+        if (this.simulation.bug() == Bug.WORKS_AFTER_EXPORT) {
+            child.thaw();
+            child.work();
+        }
+        if (saved) {
+            this.simulation.memory().handedOver(child, this.node.side());
+        }
+        child.freeze();
+        this.children.exit(child, new ExitReason.Stopped());
+    }
+
+}

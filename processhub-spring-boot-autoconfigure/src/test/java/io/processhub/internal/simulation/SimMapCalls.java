@@ -1,0 +1,95 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.RegistryCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls of one member to the registry map, which take time, and may come late or go
+ * unanswered.
+ */
+final class SimMapCalls {
+
+    private final Simulation simulation;
+
+    private final Scheduler scheduler;
+
+    private final SimNode node;
+
+    private int lostCalls;
+
+    SimMapCalls(Simulation simulation, Scheduler scheduler, SimNode node) {
+        this.simulation = simulation;
+        this.scheduler = scheduler;
+        this.node = node;
+    }
+
+    /**
+     * One row after another may be served at another time by another owner; the answer
+     * comes when all are.
+     */
+    void call(Effect.CallMap call) {
+        if (this.simulation.network().losesCall()) {
+            this.lostCalls++;
+            timeOut(call);
+            return;
+        }
+        int count = call.commands().size();
+        List<@Nullable ChildRecord> rows = new ArrayList<>();
+        int[] open = { count };
+        boolean lost = this.simulation.network().losesAnswer();
+        for (int i = 0; i < count; i++) {
+            int index = i;
+            rows.add(null);
+            RegistryCommand command = call.commands().get(i);
+            noteRetiring(command);
+            boolean late = this.simulation.network().isLossy() && this.scheduler.chance(0.02);
+            this.scheduler.after(this.scheduler.millis(0, late ? 9_500 : 10), () -> {
+                if (late && !this.node.isAlive()) {
+                    return;
+                }
+                this.node.side().map().apply(this.node, command, (row) -> {
+                    rows.set(index, row);
+                    if (--open[0] == 0 && !lost) {
+                        this.scheduler.after(this.scheduler.millis(0, 10).plus(this.simulation.setup().mapDelay()),
+                                () -> this.node.signal(new CoordinatorInput.MapAnswered(call.call(), rows)));
+                    }
+                });
+            });
+        }
+        timeOut(call);
+    }
+
+    private void timeOut(Effect.CallMap call) {
+        this.scheduler.after(Duration.ofSeconds(8),
+                () -> this.node.signal(new CoordinatorInput.MapFailed(call.call(), "no answer")));
+    }
+
+    /** Return how many calls never reached the map. */
+    int lostCalls() {
+        return this.lostCalls;
+    }
+
+    private void noteRetiring(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Transfer transfer && transfer.target() != null
+                && !transfer.target().equals(this.node.id())) {
+            this.node.children().retire(command.key());
+        }
+    }
+
+    void scan(Effect.ScanMap scan) {
+        this.scheduler.after(this.scheduler.millis(1, 30), () -> {
+            if (this.node.isAlive()) {
+                this.node.signal(
+                        this.node.side().map().scan(this.node, this.node.view(), scan.expiredBefore(), scan.others()));
+            }
+        });
+    }
+
+}

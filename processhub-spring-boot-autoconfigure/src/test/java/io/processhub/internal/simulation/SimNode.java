@@ -1,0 +1,360 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+import io.processhub.ChildKey;
+import io.processhub.Footprint;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.Quorum;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.registry.RegistryView;
+
+/**
+ * One member: a real coordinator with its view, and what the simulation does in place of
+ * the runtime.
+ */
+final class SimNode {
+
+    private final Simulation simulation;
+
+    private final Scheduler scheduler;
+
+    private final SimClock clock;
+
+    private final String name;
+
+    private final String place;
+
+    private String address;
+
+    private Side side;
+
+    private final RegistryView view = new RegistryView();
+
+    private final HubCoordinator coordinator;
+
+    private final Member self;
+
+    private final SimChildren children;
+
+    private final SimHandover handover;
+
+    private final SimMapCalls mapCalls;
+
+    private final Deque<CoordinatorInput> held = new ArrayDeque<>();
+
+    /** The children that its lease requests reserve at the voters. */
+    private final Set<ChildKey> grants = new TreeSet<>();
+
+    private boolean alive = true;
+
+    private boolean paused;
+
+    private boolean withoutHub;
+
+    private boolean leaving;
+
+    private Instant nextTick = Instant.MAX;
+
+    private Instant leaseEnd = Instant.MIN;
+
+    private final List<String> movesAnswered = new ArrayList<>();
+
+    private LongSummaryStatistics steps = new LongSummaryStatistics();
+
+    /**
+     * @param place where it listens; a member that was restarted listens there again
+     */
+    SimNode(Simulation simulation, Side side, String name, String place, HubSettings settings) {
+        this.simulation = simulation;
+        this.scheduler = simulation.scheduler();
+        this.clock = simulation.setup().newClock();
+        this.side = side;
+        this.name = name;
+        this.place = place;
+        this.address = name;
+        this.self = new Member(new MemberId(name), "", place, 1, simulation.labels(place), Member.Status.UP)
+            .withApplication(simulation.setup().application());
+        this.coordinator = new HubCoordinator(settings, this.self, this.view, (kind) -> true, 0);
+        this.children = new SimChildren(simulation, this.scheduler, this);
+        this.handover = new SimHandover(simulation, this.scheduler, this, this.children);
+        this.mapCalls = new SimMapCalls(simulation, this.scheduler, this);
+    }
+
+    /** Where messages to it go; another one after each merge. */
+    String address() {
+        return this.address;
+    }
+
+    Side side() {
+        return this.side;
+    }
+
+    void joins(Side side, String address) {
+        this.side = side;
+        this.address = address;
+    }
+
+    String name() {
+        return this.name;
+    }
+
+    String place() {
+        return this.place;
+    }
+
+    MemberId id() {
+        return this.self.id();
+    }
+
+    /** No hub runs here, and none will: the node has a part of the map, no more. */
+    void dismissHub() {
+        this.withoutHub = true;
+        this.children.clear();
+    }
+
+    boolean isWithoutHub() {
+        return this.withoutHub;
+    }
+
+    /** What its coordinator has done since this was asked last, step by step. */
+    LongSummaryStatistics takeSteps() {
+        LongSummaryStatistics taken = this.steps;
+        this.steps = new LongSummaryStatistics();
+        return taken;
+    }
+
+    /** How much its coordinator remembers, by fields. */
+    Map<String, Integer> remembered() {
+        return Footprint.of(this.coordinator);
+    }
+
+    /** Changes whenever children start or end here. */
+    long changes() {
+        return this.children.changes();
+    }
+
+    boolean isAlive() {
+        return this.alive;
+    }
+
+    boolean isPaused() {
+        return this.paused;
+    }
+
+    SimChildren children() {
+        return this.children;
+    }
+
+    RegistryView view() {
+        return this.view;
+    }
+
+    List<Member> members() {
+        return this.coordinator.members();
+    }
+
+    /** Children that have a thread here, with their epochs. */
+    Map<ChildKey, Long> running() {
+        return this.children.running();
+    }
+
+    /** Answers to calls that wanted a child elsewhere; "null" if it went there. */
+    List<String> movesAnswered() {
+        return this.movesAnswered;
+    }
+
+    Set<ChildKey> grants() {
+        return this.grants;
+    }
+
+    int lostMapCalls() {
+        return this.mapCalls.lostCalls();
+    }
+
+    Quorum quorum() {
+        return this.coordinator.quorum();
+    }
+
+    void heard(SimNode from, Message message) {
+        this.simulation.electorates().heard(this, message);
+        this.simulation.traceMessage(from.name() + " to " + this.name, message);
+    }
+
+    void signal(CoordinatorInput signal) {
+        if (!this.alive || this.withoutHub) {
+            return;
+        }
+        if (this.paused) {
+            this.held.add(signal);
+            return;
+        }
+        long before = Work.done();
+        List<Effect> effects = this.coordinator.on(signal, this.clock.now());
+        this.steps.accept(Work.done() - before);
+        perform(effects);
+    }
+
+    private void perform(List<Effect> effects) {
+        effects.forEach(this::perform);
+        Instant next = this.coordinator.nextTick();
+        if (next.isBefore(this.nextTick) || !this.nextTick.isAfter(this.clock.now())) {
+            this.nextTick = next;
+            this.scheduler.at(this.clock.when(next), this::tick);
+        }
+    }
+
+    private void tick() {
+        if (!this.clock.now().isBefore(this.nextTick)) {
+            this.nextTick = Instant.MAX;
+            signal(new CoordinatorInput.Tick());
+        }
+    }
+
+    /**
+     * Children that would find themselves active if they looked now, and in the active
+     * role, with their epochs.
+     */
+    Map<ChildKey, Long> active() {
+        Map<ChildKey, Long> active = new TreeMap<>();
+        forEachActive(active::put);
+        return active;
+    }
+
+    /** Tells each of them with its epoch. */
+    void forEachActive(BiConsumer<ChildKey, Long> consumer) {
+        if (this.children.isEmpty() || !this.alive || !isBefore(this.leaseEnd)) {
+            return;
+        }
+        this.children.forEachActive(this::isBefore, consumer);
+    }
+
+    /** How long its lease still runs by its clock; negative if it is over. */
+    Duration leaseLeft() {
+        return Duration.between(this.clock.now(), this.leaseEnd);
+    }
+
+    private boolean isBefore(Instant end) {
+        return this.clock.now().isBefore(end);
+    }
+
+    boolean isStaying() {
+        return this.alive && !this.leaving;
+    }
+
+    void drain() {
+        this.leaving = true;
+        signal(new CoordinatorInput.Drain());
+    }
+
+    void cordon(boolean on) {
+        signal(new CoordinatorInput.Cordon(on));
+    }
+
+    void pause(Duration duration) {
+        this.paused = true;
+        this.scheduler.after(duration, () -> {
+            this.paused = false;
+            if (this.alive) {
+                List<CoordinatorInput> signals = new ArrayList<>(this.held);
+                this.held.clear();
+                signals.add(new CoordinatorInput.Tick());
+                perform(this.coordinator.on(signals, this.clock.now()));
+            }
+        });
+    }
+
+    void crash() {
+        this.alive = false;
+        this.children.clear();
+    }
+
+    private void perform(Effect effect) {
+        switch (effect) {
+            case Effect.CallMap call -> this.mapCalls.call(call);
+            case Effect.ScanMap scan -> this.mapCalls.scan(scan);
+            case Effect.AskArbiter question -> this.simulation.arbiter().ask(this, question);
+            case Effect.Send send -> send(send);
+            case Effect.PrepareChild prepare -> this.children.prepare(prepare);
+            case Effect.DiscardPrepared _ -> {
+            }
+            case Effect.StartChild start -> this.children.start(start);
+            case Effect.FreezeChild freeze -> this.handover.freeze(freeze);
+            case Effect.OfferState _ -> {
+                // what children make of two states is their own matter
+            }
+            case Effect.StopChild stop -> this.children.stop(stop);
+            case Effect.ChangeClaim change -> this.children.follow(change);
+            case Effect.Renewed renewed -> this.leaseEnd = renewed.until();
+            case Effect.Limit limit -> this.children.limit(limit);
+            case Effect.CompleteStart start -> this.simulation.client().started(start.request(), start.result());
+            case Effect.CompleteStop stop -> this.simulation.client().stopped(stop.request(), stop.result());
+            case Effect.CompleteUpdate update ->
+                this.simulation.client().changed(update.request(), update.result(), this.view);
+            case Effect.CompleteMove move -> this.movesAnswered.add(String.valueOf(move.failure()));
+            case Effect.Note _ -> {
+            }
+            case Effect.Warning warning -> this.simulation.note(this.name + ": " + warning.what());
+            case Effect.RemoveNode remove -> this.simulation.sides().remove(remove.node());
+            case Effect.Report report -> this.simulation.reported(report);
+            case Effect.Tell told -> tell(told.event());
+            case Effect.GoOn _ -> this.scheduler.after(Duration.ofMillis(1), () -> signal(new CoordinatorInput.Tick()));
+            case Effect.Drained _ -> this.scheduler.after(this.scheduler.millis(1, 300), () -> leave());
+        }
+    }
+
+    private void send(Effect.Send send) {
+        if (send.message() instanceof Message.MoveChild) {
+            this.simulation.settling().guest();
+        }
+        else if (send.message() instanceof VotingMessage.GrantRequest request && !request.holder().equals(id())) {
+            request.grants().keySet().forEach(this.children::retire);
+        }
+        else if (send.message() instanceof VotingMessage.LeaseRequest request) {
+            if (request.base() < 0) {
+                this.grants.clear();
+            }
+            request.changes().forEach((key, epoch) -> {
+                if (epoch == 0) {
+                    this.grants.remove(key);
+                }
+                else {
+                    this.grants.add(key);
+                }
+            });
+        }
+        this.simulation.network().send(this, send.node(), send.message());
+    }
+
+    private void tell(ProcessHubEvent event) {
+        if (event instanceof ProcessHubEvent.QuorumLost || event instanceof ProcessHubEvent.QuorumRegained) {
+            this.simulation.note(this.name + ": " + event);
+        }
+    }
+
+    private void leave() {
+        if (this.alive) {
+            this.coordinator.farewell().forEach(this::perform);
+            this.simulation.left(this);
+        }
+    }
+
+}

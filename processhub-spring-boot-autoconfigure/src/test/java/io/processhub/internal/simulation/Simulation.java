@@ -1,0 +1,316 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.Member;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster under overlapping faults, from a seed: its parts, and how members come and
+ * go. The {@link Invariants} are checked after every event.
+ */
+final class Simulation {
+
+    private static final String TRACED = System.getProperty("processhub.trace", "");
+
+    private final Scheduler scheduler;
+
+    private final @Nullable Bug bug;
+
+    private final SimNetwork network;
+
+    private final SimClient client;
+
+    private final List<String> trace = new ArrayList<>();
+
+    private int named;
+
+    /** Names that members keep wherever they come back, by their addresses. */
+    private final Map<String, String> names = new HashMap<>();
+
+    private boolean keepsNodes;
+
+    private long moves;
+
+    private final SimMemory memory = new SimMemory();
+
+    private final SimArbiter arbiter;
+
+    private final HeardElectorates electorates = new HeardElectorates();
+
+    private final Setup setup;
+
+    private final Sides sides;
+
+    private final Excuses excuses;
+
+    private final Invariants invariants;
+
+    private final Settling settling;
+
+    Simulation(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
+        this.scheduler = new Scheduler(seed);
+        this.bug = bug;
+        this.setup = new Setup(this.scheduler, bug, tolerance);
+        this.client = new SimClient(this.setup.isQuorate());
+        this.arbiter = new SimArbiter(this.scheduler,
+                this.setup.isArbitrated() ? this.setup.newClock() : SimClock.exact(this.scheduler));
+        this.excuses = new Excuses(this, this.scheduler);
+        this.sides = new Sides(this, this.scheduler, new SimMap(this, this.scheduler, bug, this.excuses::lostRow));
+        this.network = new SimNetwork(this.scheduler, this.sides::node, bug);
+        this.invariants = new Invariants(this, this.scheduler, this.setup);
+        this.settling = new Settling(this, this.scheduler, this.setup);
+    }
+
+    Setup setup() {
+        return this.setup;
+    }
+
+    Sides sides() {
+        return this.sides;
+    }
+
+    Excuses excuses() {
+        return this.excuses;
+    }
+
+    Invariants invariants() {
+        return this.invariants;
+    }
+
+    Settling settling() {
+        return this.settling;
+    }
+
+    @Nullable Bug bug() {
+        return this.bug;
+    }
+
+    SimNetwork network() {
+        return this.network;
+    }
+
+    SimClient client() {
+        return this.client;
+    }
+
+    Scheduler scheduler() {
+        return this.scheduler;
+    }
+
+    SimArbiter arbiter() {
+        return this.arbiter;
+    }
+
+    SimMemory memory() {
+        return this.memory;
+    }
+
+    HeardElectorates electorates() {
+        return this.electorates;
+    }
+
+    List<String> trace() {
+        return this.trace;
+    }
+
+    /**
+     * Notes what happens to the child whose name is given by {@code -Dprocesshub.trace}.
+     */
+    void trace(ChildKey key, String who, Object what) {
+        if (key.value().equals(TRACED)) {
+            note("   " + who + ": " + what);
+        }
+    }
+
+    /** Notes a message that names the traced child. */
+    void traceMessage(String who, Object message) {
+        if (!TRACED.isEmpty() && message.toString().matches(".*\\b" + TRACED + "\\b.*")) {
+            note("   " + who + ": " + message);
+        }
+    }
+
+    void note(String what) {
+        this.trace.add(this.scheduler.now() + " " + what);
+    }
+
+    /** Nodes on which the hub runs. */
+    List<SimNode> alive() {
+        List<SimNode> alive = new ArrayList<>();
+        for (Side side : this.sides.all()) {
+            side.collectAlive(alive);
+        }
+        if (this.keepsNodes) {
+            alive.removeIf(SimNode::isWithoutHub);
+        }
+        return alive;
+    }
+
+    /** Nodes stay in the cluster from now on when their hubs have ended, half of them. */
+    void keepNodes() {
+        this.keepsNodes = true;
+    }
+
+    static ChildSpec spec(ChildKey key) {
+        return ChildSpec.of(key.value(), "worker", Json.NULL);
+    }
+
+    /** Something failed that the member has survived. */
+    void reported(Effect.Report report) {
+        if (!Moods.isToBlame(report.failure())) {
+            throw new AssertionError(report.what(), report.failure());
+        }
+    }
+
+    /**
+     * Members that have never met may each found an electorate of their own: no quorum
+     * strategy can know better.
+     */
+    void meet() {
+        if (this.setup.isQuorate()) {
+            run(Duration.ofSeconds(5));
+        }
+    }
+
+    SimNode join() {
+        String place = "m" + ++this.named;
+        return join(place, place);
+    }
+
+    /** A node comes on which the hub does not run. */
+    SimNode joinWithoutHub() {
+        String place = "n" + ++this.named;
+        Side side = this.sides.first();
+        SimNode node = new SimNode(this, side, place, place, this.setup.settings(place));
+        node.dismissHub();
+        side.nodes().add(node);
+        side.announce();
+        return node;
+    }
+
+    private SimNode join(String name, String place) {
+        boolean empty = this.sides.first().alive().isEmpty();
+        return join(name, place, empty ? this.sides.all().getLast() : this.sides.first());
+    }
+
+    private SimNode join(String name, String place, Side side) {
+        Moods moods = this.setup.moods();
+        SimNode node = (moods == null) ? new SimNode(this, side, name, place, this.setup.settings(name))
+                : moods.duringStart(() -> new SimNode(this, side, name, place, this.setup.settings(name)));
+        note("join " + node.name());
+        side.nodes().add(node);
+        if (this.setup.awaitsApplications()) {
+            node.cordon(true);
+        }
+        side.tell(node);
+        side.announce();
+        return node;
+    }
+
+    /** Kills a node; the cluster misses it after a while. */
+    void crash(SimNode node) {
+        end(node);
+        this.sides.missSoon(node, 100, 600);
+    }
+
+    private void end(SimNode node) {
+        note("crash " + node.name());
+        List<ChildKey> stopped = this.excuses.knownStopped();
+        node.crash();
+        node.side().map().crashed(node);
+        this.excuses.excuseUnknown(stopped);
+    }
+
+    /** Kills a node; those who are cut off from it notice nothing. */
+    void crashUnseen(SimNode node) {
+        end(node);
+        node.side().remove(node);
+    }
+
+    /** Kills a node; another one comes up in its place. */
+    void restart(SimNode node) {
+        crash(node);
+        this.scheduler.after(this.scheduler.millis(50, 3000), () -> succeed(node));
+    }
+
+    /** Kills a node, which is missed at once. */
+    void kill(SimNode node) {
+        crash(node);
+        this.sides.all().forEach((side) -> side.remove(node));
+    }
+
+    /** Another node comes up in the place of one that is dead, on the first side. */
+    SimNode succeed(SimNode dead) {
+        return join(dead.place() + "#" + ++this.named, dead.place());
+    }
+
+    /** Another node comes up at a new address, by the name of this one. */
+    SimNode comeBackElsewhere(SimNode before) {
+        String place = "m" + ++this.named;
+        this.names.put(place, this.names.computeIfAbsent(before.place(), (first) -> first));
+        return join(place, place);
+    }
+
+    /** The same, at the address of one that is dead. */
+    SimNode comeBackAt(SimNode before, SimNode dead) {
+        this.names.put(dead.place(), this.names.computeIfAbsent(before.place(), (first) -> first));
+        return succeed(dead);
+    }
+
+    /** What a member at an address tells of itself. */
+    Map<String, String> labels(String place) {
+        return Map.of(Member.NAME_LABEL, this.names.getOrDefault(place, place));
+    }
+
+    /**
+     * Another node comes up in the place of one that is dead, where it reaches this one.
+     */
+    SimNode succeed(SimNode dead, SimNode beside) {
+        return join(dead.place() + "#" + ++this.named, dead.place(), beside.side());
+    }
+
+    /** A node that has handed over its children leaves. */
+    void left(SimNode node) {
+        note("left " + node.name());
+        if (node.children().isWorking()) {
+            throw new AssertionError(node.name() + " left with children: " + node.running());
+        }
+        // a child that does not stop keeps its hub, unless the JVM ends
+        if (this.keepsNodes && this.scheduler.chance(0.5) && node.children().isEmpty()) {
+            node.dismissHub();
+            return;
+        }
+        List<ChildKey> stopped = this.excuses.knownStopped();
+        node.side().map().evacuate(node, node.side().alive().stream().filter((other) -> other != node).toList());
+        node.crash();
+        this.sides.all().forEach((side) -> side.remove(node));
+        this.excuses.excuseUnknown(stopped);
+    }
+
+    /** Someone wants a child elsewhere; it stays there until members come or go. */
+    void move(SimNode node, ChildKey key, SimNode target) {
+        note("move " + key + " to " + target.name() + ", asked for at " + node.name());
+        this.settling.guest();
+        node.signal(new CoordinatorInput.Move(++this.moves, key, target.id()));
+    }
+
+    void run(Duration duration) {
+        this.scheduler.run(duration, this.invariants::check);
+    }
+
+    /** Most claims that a child may have: all members that ever were count. */
+    int mostClaims() {
+        return this.setup.redundancy().copies(this.named);
+    }
+
+}

@@ -1,0 +1,105 @@
+package io.processhub.internal.simulation;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+import io.processhub.Seeds;
+import io.processhub.partition.Divergence;
+import io.processhub.partition.MajorityQuorum;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Lives of a cluster whose network is whole, mostly. */
+class SimulationTest {
+
+    private static final int SEEDS = 50;
+
+    /**
+     * The search begins with the seed that found a bug before. That only saves time.
+     */
+    private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 69, Bug.NO_TOMBSTONES, 81,
+            Bug.STALE_EXIT, 65, Bug.PROMOTED_UNSEEN, 25, Bug.LATER_SPEC_LOST, 12);
+
+    @Test
+    void everyChildRunsOnceAfterOverlappingFaults() {
+        assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.run(seed, null))).as("calls that were answered").isPositive();
+    }
+
+    @Test
+    void whatMovesGoesOnFromTheStateThatWasHandedOver() {
+        assertThat(Seeds.sum(SEEDS / 5, Chaos::handover)).as("children that went on elsewhere")
+            .isGreaterThan(Seeds.count(SEEDS / 5));
+    }
+
+    @Test
+    void whatIsStoppedAmidFaultsStaysSo() {
+        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.stopping(seed, null))).as("calls that were answered")
+            .isPositive();
+    }
+
+    @Test
+    void whatIsChangedAmidFaultsRunsAsItWasChangedLast() {
+        assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.changing(seed, null, new Divergence()))
+                + Seeds.sum(SEEDS / 20, (seed) -> Chaos.changing(seed, null, new MajorityQuorum(1, true))))
+            .as("calls that were answered")
+            .isPositive();
+    }
+
+    @Test
+    void whoseBeanWasAwaitedRunsOrWasNeverStarted() {
+        assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new Divergence()))
+                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new MajorityQuorum(1, true))))
+            .as("calls that were answered")
+            .isPositive();
+    }
+
+    @Test
+    void whoHasSaidGoodbyeIsGoneThoughItsNodeStays() {
+        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.parting(seed, new Divergence()))
+                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.parting(seed, new MajorityQuorum(1, true))))
+            .as("calls that were answered")
+            .isPositive();
+    }
+
+    @Test
+    void whileSettingsDifferAllGoByThoseOfTheEldest() {
+        assertThat(Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new Divergence()))
+                + Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new MajorityQuorum(1, true))))
+            .as("calls that were answered")
+            .isPositive();
+    }
+
+    @Test
+    void whatIsStartedAnewIsNotStoppedByAnOldStop() {
+        assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new Divergence()))
+                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new MajorityQuorum(1, true))))
+            .as("calls that were answered")
+            .isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Bug.class)
+    void aPlantedBugIsFoundWithin200Seeds(Bug bug) {
+        Optional<Long> found = LongStream.range(0, 200)
+            .mapToObj((i) -> (FOUND_BY.getOrDefault(bug, 0) + i) % 200)
+            .filter((seed) -> isFound(seed, bug))
+            .findFirst();
+        System.out.println(bug + " found by seed " + found);
+        assertThat(found).as("seed that finds %s", bug).isPresent();
+    }
+
+    private static boolean isFound(long seed, Bug bug) {
+        try {
+            Chaos.run(seed, bug);
+            return false;
+        }
+        catch (AssertionError ex) {
+            return true;
+        }
+    }
+
+}

@@ -1,0 +1,55 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.Seeds;
+import io.processhub.partition.Divergence;
+import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The map answers late, so a newcomer finds its children there, and says that they run,
+ * before their old member knows that it has given them away.
+ */
+class SlowMapStoryTest {
+
+    private static final int CHILDREN = 80;
+
+    /** More than an answer takes, and less than a child is waited for. */
+    private static final Duration STEP = Duration.ofSeconds(2);
+
+    @Test
+    void theNextChildrenDoNotWaitForThoseThatRunAlready() {
+        Seeds.play(3, (seed) -> {
+            Simulation simulation = new Simulation(seed, null, new Divergence());
+            simulation.setup().calmChildren();
+            simulation.setup().spreadBy(new PubSub(Duration.ofMillis(200)));
+            simulation.network().calm();
+            SimNode old = simulation.join();
+            simulation.run(STEP);
+            simulation.client()
+                .start(old,
+                        IntStream.range(0, CHILDREN).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList());
+            simulation.run(STEP);
+            simulation.setup().delayMapAnswers(Duration.ofMillis(800));
+            SimNode newcomer = simulation.join();
+            // nothing moves while parts of the map do
+            for (int tenths = 0; tenths < 100 && newcomer.running().isEmpty(); tenths++) {
+                simulation.run(Duration.ofMillis(100));
+            }
+            int before = newcomer.running().size();
+            while (before < CHILDREN / 5) {
+                simulation.run(STEP);
+                assertThat(newcomer.running()).as("children of the newcomer").hasSizeGreaterThan(before);
+                before = newcomer.running().size();
+            }
+            simulation.setup().delayMapAnswers(Duration.ZERO);
+            simulation.settling().settle(true);
+        });
+    }
+
+}

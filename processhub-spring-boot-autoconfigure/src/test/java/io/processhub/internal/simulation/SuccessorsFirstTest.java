@@ -1,0 +1,129 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Seeds;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A quick deployment: voters are told to leave as soon as their successors are up, which
+ * have other addresses, and do not vote yet.
+ */
+class SuccessorsFirstTest {
+
+    private static final int SEEDS = 5;
+
+    static Stream<PartitionToleranceStrategy> threeOfFive() {
+        return Stream.of(new MajorityQuorum(5, true), new StaticQuorum(3, false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("threeOfFive")
+    void thoseThatStayKeepTheirQuorum(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            replace(stage, List.of(stage.a(), stage.join(), stage.join()));
+            assertThat(stage.passUntil(12_000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
+            assertThat(stage.simulation().alive()).hasSize(5).allMatch((node) -> node.quorum().visible() == 5);
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("threeOfFive")
+    void oneOfFiveMayCrashAsSoonAsThreeHaveLeft(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            crashAfter(stage, List.of(stage.a(), stage.join(), stage.join()));
+        });
+    }
+
+    static Stream<PartitionToleranceStrategy> twoOfThree() {
+        return Stream.of(new MajorityQuorum(3, true), new StaticQuorum(2, false),
+                new DynamicQuorum(60, Duration.ofSeconds(30)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void oneOfThreeMayCrashAsSoonAsOneHasLeft(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            crashAfter(stage, List.of(stage.a()));
+        });
+    }
+
+    @Test
+    void aSuccessorThatIsFrozenKeepsNobodyFromLeaving() {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+            replace(stage, List.of(stage.a())).getFirst().pause(Duration.ofSeconds(20));
+            assertThat(stage.passUntil(6000, () -> !stage.a().isAlive())).as("left").isTrue();
+            assertThat(stage.passUntil(5000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
+        });
+    }
+
+    /** A broken version was deployed, and is replaced in turn. */
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void successorsMayCrashWhileTheyAreLetIn(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            List<SimNode> broken = replace(stage, List.of(stage.a(), stage.b()));
+            stage.await("the first is let in", () -> stage.c().quorum().required() == 3);
+            broken.forEach(stage.simulation()::kill);
+            stage.pass(20_000);
+            broken.forEach((dead) -> stage.join());
+            assertThat(stage.simulation().alive()).hasSize(3).allMatch((node) -> node.quorum().held());
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void oneOfThreeMayLeaveAfterAnotherOneHasCrashed(PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> {
+            Stage stage = new Stage(seed, tolerance);
+            stage.simulation().kill(stage.c());
+            stage.a().drain();
+            stage.await("left", () -> !stage.a().isAlive());
+            assertThat(stage.join().quorum().held()).isTrue();
+        });
+    }
+
+    @Test
+    void aSuccessorInACrashLoopKeepsNobodyFromLeaving() {
+        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
+        SimNode successor = replace(stage, List.of(stage.a())).getFirst();
+        for (int i = 0; i < 12; i++) {
+            stage.pass(800);
+            stage.simulation().kill(successor);
+            successor = stage.simulation().succeed(successor);
+        }
+        assertThat(stage.a().isAlive()).as("still here").isFalse();
+    }
+
+    private static void crashAfter(Stage stage, List<SimNode> leaving) {
+        replace(stage, leaving);
+        stage.await("left", () -> leaving.stream().noneMatch(SimNode::isAlive));
+        stage.simulation().kill(stage.c());
+        stage.pass(15_000);
+        assertThat(stage.simulation().alive()).allMatch((node) -> node.quorum().held());
+    }
+
+    /** Answers their successors. */
+    private static List<SimNode> replace(Stage stage, List<SimNode> leaving) {
+        List<SimNode> successors = leaving.stream().map((node) -> stage.simulation().join()).toList();
+        stage.await("up", () -> stage.b().members().size() == stage.simulation().alive().size());
+        leaving.forEach(SimNode::drain);
+        return successors;
+    }
+
+}

@@ -1,0 +1,145 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.VotingMessage;
+
+/**
+ * Steps of each {@link Story} in which voters crash, and what they knew is lost with
+ * them.
+ */
+final class VoterPlots {
+
+    private VoterPlots() {
+    }
+
+    static boolean isVote(Message message) {
+        return message instanceof VotingMessage.LeaseRequest || message instanceof VotingMessage.GrantRequest;
+    }
+
+    static void votersBackDuringLease(Stage stage) {
+        SimNode holder = stage.join();
+        ChildKey key = stage.child(holder, stage.b());
+        stage.lose((from, way) -> from == holder && way.to(stage.b()) && isVote(way.message()));
+        stage.run(key, holder);
+        stage.awaitRenewal(holder);
+        List.of(stage.a(), stage.c()).forEach(stage.simulation()::kill);
+        stage.simulation().sides().split(List.of(holder), 560, 570);
+        List.of(stage.a(), stage.c()).forEach(stage.simulation()::succeed);
+        stage.pass(5000);
+    }
+
+    static void voterBackWithoutMemory(Stage stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
+        stage.awaitActive(key, stage.a());
+        stage.simulation().kill(stage.c());
+        stage.simulation().succeed(stage.c());
+        stage.pass(10_000);
+    }
+
+    static void votersBackOneAfterTheOther(Stage stage) {
+        SimNode fourth = stage.join();
+        stage.join();
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().sides().split(List.of(stage.a(), stage.c(), fourth), 5, 10);
+        stage.awaitActive(key, stage.a());
+        List<SimNode> lost = List.of(stage.a(), stage.c(), fourth);
+        lost.forEach(stage.simulation()::kill);
+        List<SimNode> back = lost.stream().map(stage.simulation()::succeed).toList();
+        stage.pass(700);
+        back.forEach((node) -> stage.simulation().network().cut(stage.b(), node, Duration.ofSeconds(10)));
+        stage.pass(3000);
+        stage.simulation().kill(back.getLast());
+        stage.simulation().succeed(back.getLast());
+        stage.pass(10_000);
+    }
+
+    static void voterBackAmongTheOutdated(Stage stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
+        stage.join();
+        stage.join();
+        stage.simulation().kill(stage.c());
+        stage.simulation().succeed(stage.c(), stage.b());
+        stage.pass(10_000);
+    }
+
+    static void voterForgetsElectorate(Stage stage) {
+        ChildKey key = stage.child(stage.a(), stage.b());
+        stage.run(key, stage.a());
+        stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+        stage.awaitActive(key, stage.b());
+        List<SimNode> lost = new ArrayList<>(List.of(stage.c()));
+        for (int i = 0; i < 6; i++) {
+            SimNode newcomer = stage.simulation().join();
+            stage.pass(3000);
+            if (i > 3) {
+                lost.add(newcomer);
+            }
+        }
+        lost.forEach(stage.simulation()::kill);
+        lost.forEach((node) -> stage.simulation().succeed(node, stage.a()));
+        stage.pass(10_000);
+    }
+
+    static void winnersLost(Stage stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
+        stage.awaitActive(key, stage.a());
+        stage.simulation().kill(stage.a());
+        stage.simulation().kill(stage.c());
+        stage.pass(1000);
+        stage.b().signal(new CoordinatorInput.ResetClusterSize(1));
+        stage.awaitActive(key, stage.b());
+    }
+
+    static void grantKnownToOne(Stage stage) {
+        SimNode holder = stage.join();
+        ChildKey key = stage.child(holder, stage.c());
+        stage.run(key, holder);
+        stage.lose((from, way) -> from == stage.c() && way.to(stage.a()) && isVote(way.message()));
+        stage.simulation().sides().split(List.of(holder), 5, 10);
+        stage.awaitActive(key, stage.c());
+        stage.lose((from, way) -> way.message() instanceof VotingMessage.GrantRequest
+                || way.message() instanceof Message.Rows || way.message() instanceof Message.Digest);
+        stage.simulation().kill(stage.c());
+        stage.pass(350);
+        stage.simulation().kill(stage.b());
+        stage.simulation().succeed(stage.b());
+        stage.simulation().sides().merge();
+    }
+
+    static void grantKnownToNobody(Stage stage) {
+        SimNode holder = stage.join();
+        ChildKey key = stage.child(holder, stage.c());
+        stage.run(key, holder);
+        stage.lose((from, way) -> from == stage.c() && way.to(stage.a()) && isVote(way.message()));
+        stage.simulation().sides().split(List.of(holder), 5, 10);
+        stage.awaitActive(key, stage.c());
+        SimNode newcomer = stage.simulation().join();
+        boolean[] letIn = new boolean[1];
+        stage.lose((from, way) -> {
+            letIn[0] |= HeardElectorates.names(way.message(), newcomer);
+            return way.message() instanceof VotingMessage.GrantRequest || way.message() instanceof Message.Rows
+                    || way.message() instanceof Message.Digest
+                    || from == stage.b() && way.message() instanceof VotingMessage.TableAnswer;
+        });
+        stage.simulation().kill(stage.c());
+        stage.await("newcomer let in", () -> letIn[0]);
+        stage.pass(100);
+        stage.simulation().kill(stage.b());
+        stage.simulation().sides().merge();
+        stage.pass(10_000);
+    }
+
+}
