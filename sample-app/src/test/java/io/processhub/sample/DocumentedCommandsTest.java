@@ -66,7 +66,7 @@ class DocumentedCommandsTest extends OneMemberTest {
             assertThat(answer).as(command)
                 .matches(
                         (given) -> given.status() / 100 == 2
-                                || given.detail().contains("it is on") && command.contains("/move"),
+                                || given.detail().contains("is already on member") && command.contains("/move"),
                         "is done, or there is no other member to move to");
             if (command.contains("/drain")) {
                 Patience.await().until(() -> !hub.isAlive());

@@ -35,7 +35,7 @@ class IncidentIT {
     private static final String HUB = "/actuator/processhub/uptime-monitor/";
 
     /** Children that run elsewhere by now, or again. */
-    private static final Pattern RUNNING = Pattern.compile("children (?:moved from|run again on) .*: \\d+ \\[(.*)]");
+    private static final Pattern RUNNING = Pattern.compile("Children (?:moved from|are running again on) .*: \\d+ \\[(.*)]");
 
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\S+T\\S+");
 

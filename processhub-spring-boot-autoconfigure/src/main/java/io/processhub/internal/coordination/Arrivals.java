@@ -17,7 +17,10 @@ import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Children that are about to come here from other members. */
+/**
+ * The receiving side of a migration: prepares the beans of incoming children and notifies
+ * the sending member when they are prepared and when they run.
+ */
 final class Arrivals {
 
     private final LocalMember member;
@@ -70,8 +73,9 @@ final class Arrivals {
     }
 
     /**
-     * A member that has just come has a quorum a moment later. If it refused, the
-     * children would come at the next attempt.
+     * Prepare the requested children, waiting for a missing quorum until the given time.
+     * A member that has just joined gains its quorum a moment later, and rejecting the
+     * request would delay the children until the sender's next attempt.
      */
     private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
         if (this.quorums.isMissing() && this.member.directory().self().isUp()
@@ -101,12 +105,12 @@ final class Arrivals {
 
     private @Nullable String refusal(ChildKey key) {
         if (!this.member.directory().self().isUp()) {
-            return "it takes no children";
+            return "the member is not accepting children";
         }
         if (this.quorums.isMissing()) {
-            return "it has no quorum";
+            return "the member has no quorum";
         }
-        return this.children.has(key) ? "it has not ended there yet" : null;
+        return this.children.has(key) ? "an earlier instance is still on that member" : null;
     }
 
     private Answer answer(String node) {
@@ -129,7 +133,7 @@ final class Arrivals {
         }
     }
 
-    /** A child starts here; what was prepared for it is used. */
+    /** Record that a child is starting, so that its prepared bean is not discarded. */
     void started(ChildKey key) {
         Arrival arrival = this.arrivals.get(key);
         if (arrival != null) {
@@ -138,8 +142,10 @@ final class Arrivals {
     }
 
     /**
-     * A child runs here. Whoever gave it to this member is told; if it did not ask
-     * before, it may be any other.
+     * Notify the member that transferred a child that the child is now running. If no
+     * member asked to prepare the child, the sender is unknown and all members are
+     * notified.
+     * @param given whether another member transferred the claim to this member
      */
     void up(ChildKey key, boolean given) {
         Arrival arrival = this.arrivals.get(key);
@@ -166,7 +172,7 @@ final class Arrivals {
         });
     }
 
-    /** Sends what was answered in this round of decisions. */
+    /** Send the responses and notifications collected in this round. */
     void flush() {
         this.answers.forEach((node, answer) -> this.member.send(node,
                 new Message.ChildrenPrepared(this.member.self(), answer.ready(), answer.failures())));

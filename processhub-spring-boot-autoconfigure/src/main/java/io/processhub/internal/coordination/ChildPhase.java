@@ -3,28 +3,28 @@ package io.processhub.internal.coordination;
 import io.processhub.Claim;
 import io.processhub.restart.RestartDecision;
 
-/** What a child on this member is about. */
+/** The lifecycle phase of a {@link LocalChild}. */
 enum ChildPhase {
 
-    /** Has a thread, and should. */
+    /** The child has a thread and is expected to keep running. */
     RUNNING,
 
-    /** Has a thread, and was told to stop. */
+    /** The child still has a thread but has been asked to stop. */
     STOPPING,
 
-    /** Was stopped; what follows depends on the registry. */
+    /** The child has stopped. Its registry record determines what happens next. */
     STOPPED,
 
-    /** Waits for its restart. */
+    /** The child is waiting to be restarted. */
     WAITING,
 
-    /** Failed too often. */
+    /** The child has failed too often or is quarantined, and is not restarted. */
     PARKED,
 
-    /** Has done its work, and has to leave the registry. */
+    /** The child has completed and must be removed from the registry. */
     COMPLETED;
 
-    /** What it is about when a restart policy has decided. */
+    /** Return the phase that results from a restart policy's decision. */
     static ChildPhase after(RestartDecision decision) {
         return switch (decision) {
             case RestartDecision.Restart _ -> WAITING;
@@ -38,10 +38,10 @@ enum ChildPhase {
     }
 
     /**
-     * What the claim of such a child says.
-     * @param up whether it was built
-     * @param overdue whether it takes longer than it should
-     * @param known what it says now
+     * Return the state that the claim of a child in this phase should report.
+     * @param up whether the child's bean has been created
+     * @param overdue whether the start or stop is taking longer than expected
+     * @param known the state that the claim currently reports
      */
     Claim.State reported(boolean up, boolean overdue, Claim.State known) {
         return switch (this) {

@@ -12,8 +12,8 @@ import io.processhub.internal.quorum.Lease;
 import io.processhub.internal.registry.RegistryView;
 
 /**
- * Finds children to look at again when members have come or gone, or when news may have
- * been missed.
+ * Finds the children that need to be reconciled after a membership change, or because
+ * updates may have been missed.
  */
 final class ChildScan {
 
@@ -30,8 +30,8 @@ final class ChildScan {
     private final BooleanSupplier moving;
 
     /**
-     * Scan of the children that a member knows.
-     * @param moving whether some are on their way from here
+     * Create an instance.
+     * @param moving returns whether any child is migrating away from this member
      */
     ChildScan(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Lease lease,
             BooleanSupplier moving) {
@@ -43,15 +43,16 @@ final class ChildScan {
         this.moving = moving;
     }
 
-    /** Looks at all children again, since members have come or gone. */
+    /** Schedule reconciliation and re-evaluate the placement of all local children. */
     void lookAtAll() {
         this.children.doubtAllPlaces();
         lookForMissed();
     }
 
     /**
-     * Looks at all children again, as news may have been missed. How busy members are
-     * changes all the time, and moves nothing by itself.
+     * Run the periodic scan, which compensates for missed updates. Placement is not
+     * re-evaluated under a load-based strategy, because load changes constantly and must
+     * not cause migrations by itself.
      */
     void lookNowAndThen() {
         if (!this.strategies.heedsLoad()) {
@@ -61,8 +62,9 @@ final class ChildScan {
     }
 
     /**
-     * Those of members that are gone come first, whatever else waits: some run nowhere,
-     * the others only may move.
+     * Queue the children for reconciliation. Children whose holder has left go to the
+     * front of the queue, because they may not be running anywhere, whereas the others at
+     * most need to move.
      */
     private void lookForMissed() {
         List<ChildKey> orphaned = new ArrayList<>();
@@ -75,19 +77,21 @@ final class ChildScan {
                 foreign.add(row.key());
             }
         });
-        // in a stable order
+        // Sort for a deterministic order.
         foreign.sort(null);
         orphaned.sort(null);
         this.children.lookAtAll();
         this.member.work().soon(foreign);
-        // A grant left over from an abandoned takeover blocks the claim holder until it
-        // is
-        // released here, and its record looks healthy.
+        // A grant left over from an abandoned takeover blocks the claim's holder until
+        // this member releases it, and the child's record does not reveal the problem.
         this.member.work().soon(this.lease.heldChildren());
         this.member.work().first(orphaned);
     }
 
-    /** Whether no child is to be moved from here, and none has lost its member. */
+    /**
+     * Return whether no child may need to move from this member and no child has lost its
+     * holder.
+     */
     boolean isSettled() {
         if (this.children.mayAnyMove() || this.moving.getAsBoolean()) {
             return false;
@@ -97,7 +101,7 @@ final class ChildScan {
         return !orphaned[0];
     }
 
-    /** Whether one of those who run it, or did, is not here. */
+    /** Return whether any holder of the child is not a current member. */
     private boolean isOrphaned(ChildRecord row) {
         if (!row.isRemoved()) {
             for (Claim claim : row.claims()) {

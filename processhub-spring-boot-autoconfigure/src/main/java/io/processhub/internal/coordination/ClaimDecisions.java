@@ -20,8 +20,8 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.registry.MapCalls;
 
 /**
- * Who is to have a child, where that depends on who owns it now: claims are taken, given
- * away, or freed. The distribution strategy is asked once for all children of a round.
+ * Decides whether to take, transfer or free claims, based on the current owners of each
+ * child. The distribution strategy is called once for all children of a round.
  */
 final class ClaimDecisions {
 
@@ -37,9 +37,7 @@ final class ClaimDecisions {
 
     private final Duration retryDelay;
 
-    /**
-     * How long owners have to take what a member held that is gone, before it is freed.
-     */
+    /** How long the owners have to take a departed member's claim before it is freed. */
     private final Duration patience;
 
     private final Claims claims;
@@ -52,10 +50,10 @@ final class ClaimDecisions {
 
     private final RestoredChildren restored;
 
-    /** Rows of this round. */
+    /** The records to decide on in this round. */
     private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
 
-    /** Children that are looked at again in a moment. */
+    /** Children that lack replicas and are already scheduled for another check. */
     private final Set<ChildKey> wanting = new HashSet<>();
 
     ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
@@ -75,12 +73,16 @@ final class ClaimDecisions {
         this.patience = patience;
     }
 
-    /** Decides on a row at the end of this round. */
+    /** Queue a record for a decision at the end of this round. */
     void add(ChildRecord row) {
         this.undecided.put(row.key(), row);
     }
 
-    /** The same for a child that this member does not have, if a claim is to be had. */
+    /**
+     * Queue the record of a child that this member does not hold, if a claim is
+     * available. If the child has been removed, the oldest member releases the claims of
+     * departed members instead.
+     */
     void addForeign(ChildRecord row) {
         this.calls.forgetTaken(row.key());
         List<Claim> gone = this.claims.gone(row);
@@ -94,8 +96,8 @@ final class ClaimDecisions {
     }
 
     /**
-     * Without owners nothing is decided: everything stays as it is, and is looked at
-     * later.
+     * Decide on all queued records. If the distribution strategy fails, nothing changes
+     * and the records are reconciled again later.
      */
     void round() {
         if (this.undecided.isEmpty()) {
@@ -143,7 +145,7 @@ final class ClaimDecisions {
         }
     }
 
-    /** Counted from 0; -1 if the member is none of them. */
+    /** Return the member's index among the owners, or -1 if it is not an owner. */
     static int placeIn(List<Member> owners, MemberId member) {
         for (int i = 0; i < owners.size(); i++) {
             if (owners.get(i).id().equals(member)) {
@@ -154,8 +156,9 @@ final class ClaimDecisions {
     }
 
     /**
-     * Claims of members that are gone pass to an owner. An owner that came after they had
-     * gone cannot know that; the eldest member frees such claims a little later.
+     * Take a claim if this member is an owner and the child lacks a replica. An owner
+     * that joined after the holder left cannot know that the holder is down, so the
+     * oldest member frees claims that remain after a delay.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
         boolean room = row.claims().size() - this.claims.gone(row).size() < this.strategies.copies();
@@ -197,8 +200,9 @@ final class ClaimDecisions {
     }
 
     /**
-     * Owners may have yet to hear of a child; or members differ on who they are, because
-     * they differ in what they know. Then each leaves it to another one.
+     * Schedule another check of the children that have fewer replicas than owners. An
+     * owner may not have received the record yet, or members with different views may
+     * disagree about the owners, so that each leaves the child to another.
      */
     private void lookAgainAtWanting(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
         List<ChildKey> found = rows.stream()

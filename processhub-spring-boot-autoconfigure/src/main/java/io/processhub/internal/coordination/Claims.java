@@ -15,7 +15,7 @@ import io.processhub.internal.protocol.StoredRow;
 import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the registry map for claims, and gives them away. */
+/** Issues the registry commands that take, transfer, release and renew claims. */
 final class Claims {
 
     private final LocalMember member;
@@ -43,13 +43,13 @@ final class Claims {
         this.promotions = promotions;
     }
 
-    /** Claims whose holders are gone. */
+    /** Return the claims whose holders have left or died. */
     List<Claim> gone(ChildRecord row) {
         return this.roles.hasGone(row)
                 ? row.claims().stream().filter((claim) -> this.member.isGone(claim.member())).toList() : List.of();
     }
 
-    /** Asks for a claim; those whose holders are gone are void. */
+    /** Request a claim for this member, replacing the claims of departed members. */
     void take(ChildRecord row, Role role) {
         if (this.quarantine.blocksReplicas(row)) {
             return;
@@ -67,8 +67,9 @@ final class Claims {
     }
 
     /**
-     * Free the claim of a lost member, unless the child is a suspect: a free claim has no
-     * mark, so a suspect waits until its owner takes the claim.
+     * Free the claim of a lost member, unless the child is suspected of crashing it. A
+     * freed claim cannot carry a quarantine mark, so a suspect waits until its owner
+     * takes the claim.
      */
     void free(ChildRecord row, Claim lost) {
         if (this.quarantine.verdict(row) == null) {
@@ -78,8 +79,8 @@ final class Claims {
     }
 
     /**
-     * Gives a claim to the first owner without one; the active role goes to a replica
-     * that stands by, if there is one.
+     * Transfer a claim to the first owner that has none. If an owner has a standby, that
+     * standby is promoted to the active role instead.
      */
     void hand(ChildRecord row, Claim claim, List<Member> owners) {
         if (this.promotions.passOn(row, claim, owners)) {
@@ -93,8 +94,9 @@ final class Claims {
     }
 
     /**
-     * Gives a claim away. If it is of this member, its child is not started again while
-     * the call is under way; it still runs only in a hot move without handover.
+     * Transfer a claim. If the claim belongs to this member, the child is not restarted
+     * while the command is in flight. The child is still running at this point only in a
+     * hot move without handover.
      */
     private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
         LocalChild child = this.children.get(row.key());
@@ -104,15 +106,15 @@ final class Claims {
         this.calls.add(new RegistryCommand.Transfer(row.key(), claim.member(), claim.epoch(), target, epoch));
     }
 
-    /** Gives up a claim; nobody gets it. */
+    /** Release a claim without transferring it to another member. */
     void release(ChildRecord row, Claim claim) {
         transfer(row, claim, null, 0);
     }
 
     /**
-     * Takes back a claim that was offered to another member without an answer: under the
-     * next epoch, so that the offer is void should it come true late.
-     * @param above what the new epoch has to be greater than in any case
+     * Renew this member's claim under a new epoch. This invalidates an earlier transfer
+     * that received no response and might still be executed.
+     * @param above a value that the new epoch must exceed
      */
     void renew(ChildRecord row, Claim claim, long above) {
         long last = Math.max(row.epoch(), above);

@@ -19,8 +19,8 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.registry.Scoreboard;
 
 /**
- * Builds the parts of a coordinator, and gives each the others that it needs. Only
- * {@link HubCoordinator} knows all of them.
+ * Creates and wires the components of a coordinator. Each component receives only the
+ * collaborators that it needs; only {@link HubCoordinator} uses all of them.
  */
 final class CoordinatorParts {
 
@@ -65,8 +65,9 @@ final class CoordinatorParts {
     final Quarantine quarantine;
 
     /**
-     * How long owners have to take what a member held that is gone, before it is freed:
-     * voters grant it to nobody while its lease may run.
+     * How long the owners have to take a departed member's claim before it is freed. This
+     * includes the time in which that member's lease may still be valid, because the
+     * voters grant the child to no other member until then.
      */
     final Duration patience;
 
@@ -129,14 +130,14 @@ final class CoordinatorParts {
         this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
     }
 
-    /** No epoch is known to have been granted that is greater. */
+    /** Return an upper bound for all epochs that are known to have been granted. */
     private long highestEpoch() {
         long[] highest = { Math.max(this.member.freshEpoch(), this.quorum.table().highestEpoch()) };
         this.registry.view().forEach((row) -> highest[0] = Math.max(highest[0], row.epoch()));
         return highest[0];
     }
 
-    /** What the quorum asks of parts that are built after it. */
+    /** Gives the quorum protocol access to components that are created after it. */
     private final class GrantedChildren implements ChildrenHere {
 
         @Override

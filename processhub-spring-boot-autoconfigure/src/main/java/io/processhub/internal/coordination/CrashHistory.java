@@ -20,14 +20,17 @@ import io.processhub.internal.protocol.Message.Takeovers.Takeover;
 import io.processhub.internal.protocol.Outbox;
 
 /**
- * Counts for each child how many members in a row were lost right after they took it
- * over. A member sends the new count to the others before it takes the claim, so the
- * count survives it, and an ordinary takeover costs no additional registry write. A lost
- * message delays the quarantine by one crash.
+ * Counts, for each child, how many consecutive members were lost shortly after taking it
+ * over. A member broadcasts the new count before it takes the claim, so the count
+ * survives that member's crash and an ordinary takeover needs no additional registry
+ * write. A lost message delays the quarantine by one crash.
  */
 final class CrashHistory {
 
-    /** A takeover may have to wait for a quorum long after the window has ended. */
+    /**
+     * How long entries outlive the crash window. A takeover may have to wait for a quorum
+     * long after the window has ended.
+     */
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
     private final LocalMember member;
@@ -50,14 +53,15 @@ final class CrashHistory {
     /**
      * The latest takeover of a child.
      *
-     * @param epoch epoch of the claim that was lost
-     * @param crashes members lost in a row, including the holder of that claim
+     * @param epoch the epoch of the claim that was lost
+     * @param crashes the number of consecutive members lost, including that claim's
+     * holder
      */
     private record Entry(long startId, long epoch, int crashes, MemberId lost, MemberId taker, long survivedMillis,
             Instant at) {
     }
 
-    /** Return how many members in a row were lost, including the holder of this claim. */
+    /** Return how many consecutive members were lost, including this claim's holder. */
     int crashes(ChildRecord row, Claim lost) {
         Entry last = this.entries.get(row.key());
         if (last == null || last.startId() != row.startId()) {
@@ -72,12 +76,15 @@ final class CrashHistory {
         return (survived(row.key(), lost).compareTo(this.window) < 0) ? last.crashes() + 1 : 1;
     }
 
-    /** A member that returns with its boot id was paused or disconnected, not crashed. */
+    /**
+     * Return whether the lost member has rejoined with the same boot ID, which means that
+     * it was paused or disconnected and did not crash.
+     */
     private boolean hasReturned(Entry entry) {
         return this.member.directory().isHere(entry.lost());
     }
 
-    /** Return the count as of the latest takeover, or 0 if there was none recently. */
+    /** Return the crash count of the latest takeover, or 0 if there was none recently. */
     int recentCrashes(ChildKey key) {
         Entry last = this.entries.get(key);
         return (last != null && !hasReturned(last) && last.at().plus(this.window).isAfter(this.member.now()))
@@ -96,14 +103,17 @@ final class CrashHistory {
         return Duration.ofMillis((last != null) ? last.survivedMillis() : 0);
     }
 
-    /** The result is negative if the holder was lost before this member joined. */
+    /**
+     * Return how long the holder survived after the latest takeover. The result is
+     * negative if the holder was lost before this member joined.
+     */
     private Duration survived(ChildKey key, Claim lost) {
         Entry last = this.entries.get(key);
         return (last == null) ? Duration.ZERO
                 : Duration.between(last.at(), this.member.directory().departure(lost.member()));
     }
 
-    /** Record a takeover, or with a count of 0, that a child has passed its trial. */
+    /** Record a takeover. A count of 0 records that the child has passed its trial. */
     void record(ChildRecord row, Claim claim, int crashes) {
         long survived = (crashes >= 2) ? Math.max(0, survived(row.key(), claim).toMillis()) : 0;
         Takeover takeover = new Takeover(row.key(), row.startId(), claim.epoch(), crashes, claim.member(),
@@ -148,7 +158,7 @@ final class CrashHistory {
         }
     }
 
-    /** Send what was recorded in this round. */
+    /** Broadcast the takeovers recorded in this round. */
     void flush() {
         if (!this.unsent.isEmpty()) {
             this.member.directory().others().forEach((other) -> send(other, this.unsent));
@@ -156,7 +166,10 @@ final class CrashHistory {
         }
     }
 
-    /** The oldest member informs joining members, which often replace a crashed one. */
+    /**
+     * Send the history to new members if this member is the oldest. A new member often
+     * replaces one that has crashed.
+     */
     void membersChanged() {
         this.informed.removeIf((id) -> !this.member.directory().isHere(id));
         for (Member other : this.member.directory().others()) {

@@ -21,16 +21,19 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.Registry;
 
 /**
- * Children that cannot run where they belong: another member gave them to this one, where
- * they could not be started, or they have failed too often and are to be tried elsewhere.
- * The member that would own them without this one gets them, as guests. Guests stay where
- * they are, so that a child that can run nowhere does not go round; a replica that stands
- * by is no guest, and may give it back once.
+ * Relocates children that cannot run on their owner, either because they failed to start
+ * after a migration or because they failed too often and their restart policy escalates
+ * to relocation.
+ * <p>
+ * The child moves to the member that would own it without this one, and is pinned there
+ * so that a child that cannot run anywhere does not circulate. A promoted standby is not
+ * pinned and may pass the child back once.
  */
 final class FailedChildRelocator {
 
     /**
-     * Windows in which restarts are counted, until another member has given up as well.
+     * The number of restart windows ({@code restart.within}) within which a returning
+     * child is assumed to have failed on the other member too.
      */
     private static final int PATIENCE = 5;
 
@@ -50,23 +53,23 @@ final class FailedChildRelocator {
 
     private final Predicate<ChildKey> guest;
 
-    /** Children of this round, all of which are decided with two questions. */
+    /** The children to relocate in this round, batched into two strategy calls. */
     private final Map<ChildKey, ChildRecord> unfit = new LinkedHashMap<>();
 
-    /** Children that a replica elsewhere was to take on. */
+    /** The children whose active role this member has passed to a standby. */
     private final Map<ChildKey, Turn> passedOn = new HashMap<>();
 
     /**
-     * When this member gave up a child.
+     * A relocation away from this member.
      *
-     * @param epoch of the claim that it had
+     * @param epoch the epoch of the claim that this member gave up
      */
     private record Turn(long epoch, Instant at) {
     }
 
     /**
-     * Unfit children of a member.
-     * @param guest whether a child was given to this member by another one
+     * Create an instance.
+     * @param guest tests whether another member has moved a child here and pinned it
      */
     FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
             Roles roles, EffectiveSettings agreement, Claims claims, Predicate<ChildKey> guest) {
@@ -80,7 +83,7 @@ final class FailedChildRelocator {
         this.guest = guest;
     }
 
-    /** A child of this member is to be tried by another one. */
+    /** Queue a local child for relocation at the end of this round. */
     void add(ChildRecord row) {
         this.unfit.put(row.key(), row);
     }
@@ -125,15 +128,17 @@ final class FailedChildRelocator {
                 this.passedOn.keySet().removeIf((key) -> this.registry.view().row(key) == null);
                 this.passedOn.put(row.key(), new Turn(claim.epoch(), this.member.now()));
             }
-            this.member
-                .note("child " + row.key() + " cannot run here, another member tries it: " + child.current().error());
+            this.member.note("Child " + row.key() + " cannot run on this member and is being relocated. Last error: " + child.current().error());
             if (next != null) {
                 this.member.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
             }
         }
     }
 
-    /** Whether it was passed on from here not long ago, and has failed there, too. */
+    /**
+     * Return whether the child was recently relocated from this member and has returned,
+     * which means that it failed on the other member too.
+     */
     private boolean isBack(LocalChild child, Claim claim) {
         Turn last = this.passedOn.get(child.key());
         return last != null && last.epoch() != claim.epoch()

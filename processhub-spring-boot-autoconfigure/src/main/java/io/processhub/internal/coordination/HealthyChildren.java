@@ -11,8 +11,9 @@ import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of children that have crashed no member, to compare suspects with. Ages are
- * compared by epoch, which begins at the time when a child is created and grows slowly.
+ * A summary of the children that have not crashed any member, against which suspects are
+ * compared. Ages are compared by epoch, which starts at the child's creation time and
+ * grows slowly.
  */
 final class HealthyChildren {
 
@@ -42,8 +43,8 @@ final class HealthyChildren {
     }
 
     /**
-     * Return whether a healthy child has the type and arguments of a suspect, and the
-     * suspect is not newer than all of its type.
+     * Return whether a healthy child has the same type and arguments as the suspect, and
+     * the suspect is not newer than all healthy children of its type.
      */
     boolean includeTwinOf(ChildRecord suspect) {
         Group group = this.byType.get(suspect.spec().type());
@@ -52,7 +53,8 @@ final class HealthyChildren {
 
     /**
      * Return whether a suspect differs from the healthy children: by its type, by its
-     * arguments where those of its type mostly share theirs, or by being the newest.
+     * arguments if children of its type mostly share their arguments, or by being the
+     * newest.
      * @param recentEpoch the smallest epoch of a child that still counts as new
      */
     boolean differFrom(ChildRecord suspect, long recentEpoch) {

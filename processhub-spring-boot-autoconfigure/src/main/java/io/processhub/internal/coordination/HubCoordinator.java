@@ -24,9 +24,11 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member of a hub does next. Hears signals, answers effects; has no thread,
- * clock or randomness of its own, so the same signals at the same times give the same
- * effects. Must be called by one thread at a time.
+ * Decides what one member of a hub does next. The coordinator consumes signals and
+ * returns effects. It has no thread, clock or randomness of its own, so the same signals
+ * at the same times always produce the same effects.
+ * <p>
+ * Unless a method states otherwise, it must be called by only one thread at a time.
  */
 public final class HubCoordinator {
 
@@ -40,22 +42,22 @@ public final class HubCoordinator {
 
     private boolean begun;
 
-    /** Everything is handed over that ends when it is told to. */
+    /** Whether all children have been handed over, except those that are stuck. */
     private boolean drained;
 
-    /** Whether this member keeps serving requests when it is drained. */
+    /** Whether this member keeps serving requests after it has been drained. */
     private boolean stays;
 
     private volatile boolean ended;
 
     /**
-     * Coordinator of a member that has just been started, perhaps where another one has
-     * just ended, to which messages may still come.
-     * @param view this member's copy of the registry, written by this coordinator only
-     * @param wanted whether someone wants to hear of a kind of event that comes with
-     * every change of the registry; what nobody wants to hear of is not told
-     * @param firstSequence requests have greater numbers, so that an answer to that other
-     * member is not taken for one to this
+     * Create the coordinator of a newly started member. The member may have replaced an
+     * earlier one at the same address, and may still receive messages intended for it.
+     * @param view this member's copy of the registry, written only by this coordinator
+     * @param wanted tests whether an event type has a subscriber; the events that
+     * accompany every registry change are published only if it has
+     * @param firstSequence the lower bound for request numbers, which prevents a response
+     * to the earlier member from being mistaken for a response to this one
      */
     public HubCoordinator(HubSettings settings, Member self, RegistryView view,
             Predicate<Class<? extends ProcessHubEvent>> wanted, long firstSequence) {
@@ -66,14 +68,14 @@ public final class HubCoordinator {
                 settings.helloInterval(), settings.retryDelay(), this::membersChanged);
     }
 
-    /** Takes note of a signal; answers what to do, in this order. */
+    /** Process a signal and return the effects to execute, in order. */
     public List<Effect> on(CoordinatorInput signal, Instant now) {
         return on(List.of(signal), now);
     }
 
     /**
-     * Takes note of signals, in this order, then decides once for all of them: what is
-     * heard together is acted on in one batch.
+     * Process the signals in order, then make one round of decisions for all of them so
+     * that the resulting work is batched.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
         this.member.itIs(now);
@@ -81,65 +83,75 @@ public final class HubCoordinator {
             begin();
         }
         if (!this.ended) {
-            this.member.timers().runDue(now, (action) -> this.member.survive("a timer failed", action));
+            this.member.timers().runDue(now, (action) -> this.member.survive("Failed to run a timer", action));
         }
-        signals.forEach((signal) -> this.member
-            .survive("a signal could not be handled, " + signal.getClass().getSimpleName(), () -> hear(signal)));
-        // who knows no nodes yet is not alone, and decides nothing
+        signals.forEach((signal) -> this.member.survive("Failed to handle signal " + signal.getClass().getSimpleName(), () -> hear(signal)));
+        // Decide nothing before the node list is known: this member may not be alone.
         if (this.begun && !this.ended) {
-            this.member.survive("new members could not be looked at", this.introductions::tellChanges);
-            this.member.survive("the rows could not be asked for", this.parts.registry.firstSync()::look);
-            this.member.survive("the quorum could not be judged", this::lookAtQuorum);
-            this.member.survive("children could not be settled", this::settle);
+            this.member.survive("Failed to process membership changes", this.introductions::tellChanges);
+            this.member.survive("Failed to request the initial registry copy", this.parts.registry.firstSync()::look);
+            this.member.survive("Failed to evaluate the quorum", this::lookAtQuorum);
+            this.member.survive("Failed to reconcile children", this::settle);
         }
         return this.member.outbox().take(this.parts.registry.publisher()::publish);
     }
 
-    /** When a {@link CoordinatorInput.Tick} is due at the latest. */
+    /** Return the latest time at which the next {@link CoordinatorInput.Tick} is due. */
     public Instant nextTick() {
         Instant next = this.member.timers().next();
         return (next == null || this.ended) ? Instant.MAX : next;
     }
 
-    /** Whether it is known who runs on each node. May be asked from any thread. */
+    /**
+     * Return whether it is known which member, if any, runs on each node. May be called
+     * from any thread.
+     */
     public boolean isAcquainted() {
         return this.member.directory().isAcquainted();
     }
 
-    /** Return whether it ignores all further requests. May be called from any thread. */
+    /**
+     * Return whether this coordinator has terminated and ignores further requests. May be
+     * called from any thread.
+     */
     public boolean hasEnded() {
         return this.ended;
     }
 
-    /** What this member knows of the registry. */
     public Registry registry() {
         return this.parts.registry;
     }
 
-    /** Which settings hold while those of the members differ. */
+    /** Return the settings that apply while the members are configured differently. */
     public EffectiveSettings agreement() {
         return this.parts.agreement;
     }
 
-    /** Members that this one sees, eldest first. May be asked from any thread. */
+    /** Return the visible members, oldest first. May be called from any thread. */
     public List<Member> members() {
         return this.member.directory().members();
     }
 
-    /** Whether this member may run children. May be asked from any thread. */
+    /**
+     * Return the quorum status, which determines whether this member may run children.
+     * May be called from any thread.
+     */
     public Quorum quorum() {
         return this.parts.quorum.quorums().published();
     }
 
     /**
-     * Whether children move, or are taken over, because members have come or gone. May be
-     * asked from any thread.
+     * Return whether children are being moved or taken over because of a membership
+     * change. May be called from any thread.
      */
     public boolean isRedistributing() {
         return this.parts.rebalancing.isRunning();
     }
 
-    /** Why the arbiter does not answer; null if it does. May be asked from any thread. */
+    /**
+     * Return why the arbiter is unavailable, or {@code null} if it is available. May be
+     * called from any thread.
+     */
     public @Nullable String arbiterTrouble() {
         return this.parts.quorum.trouble();
     }
@@ -151,25 +163,31 @@ public final class HubCoordinator {
         return this.parts.stalled.counts();
     }
 
-    /** What is left to do when this member has ended, and nothing runs here any more. */
+    /**
+     * Return the final effects to execute once this member has terminated and no child is
+     * running on it.
+     */
     public List<Effect> farewell() {
         return this.parts.quorum.farewell();
     }
 
-    /** Whether starts and stops are refused. May be asked from any thread. */
+    /**
+     * Return whether starts and stops are currently rejected. May be called from any
+     * thread.
+     */
     public boolean isRefusing() {
         return this.parts.quorum.quorums().isRefusing();
     }
 
     /**
-     * How busy a member said it was, from 0 to 1; 0 if it has not. May be asked from any
-     * thread.
+     * Return the load that a member last reported, from 0 to 1, or 0 if it has reported
+     * none. May be called from any thread.
      */
     public double load(MemberId member) {
         return this.parts.scoreboard.load(member);
     }
 
-    /** How many children have a thread here, wait for one, or are parked here. */
+    /** Return the number of local children, including waiting and parked ones. */
     int localChildren() {
         return this.parts.children.size();
     }
@@ -247,7 +265,8 @@ public final class HubCoordinator {
             case CoordinatorInput.Rebalance _ -> rebalanceEverywhere();
             case CoordinatorInput.Refresh _ -> this.introductions.refresh();
             case CoordinatorInput.Move move -> {
-                // who came before must not make the wish forgotten
+                // Process earlier membership changes first, or they would cancel the
+                // move.
                 this.introductions.tellChanges();
                 this.parts.moveRequests.begin(move);
             }
@@ -294,7 +313,7 @@ public final class HubCoordinator {
                 }
             }
             case Message.Operate _, Message.PollSource _, Message.SourcePolled _, CallMessage _ -> {
-                // they are carried past the coordinator
+                // These messages bypass the coordinator.
             }
         }
     }
@@ -305,7 +324,7 @@ public final class HubCoordinator {
     }
 
     /**
-     * Every child here goes where the strategy wants it, also if it was moved by hand.
+     * Move every local child to its owner, including children that were moved manually.
      */
     private void rebalance() {
         this.parts.moveRequests.forget();
@@ -328,7 +347,7 @@ public final class HubCoordinator {
         }
     }
 
-    /** Nothing may run here any more, and nobody can be told. */
+    /** Stop all children after losing the cluster. Other members cannot be notified. */
     private void lost() {
         this.ended = true;
         this.parts.children.stopAll();
@@ -342,7 +361,7 @@ public final class HubCoordinator {
         this.parts.arrivals.flush();
         this.parts.quorum.flush();
         if (isDrained()) {
-            // a goodbye frees what this member holds, but not children that do not stop
+            // A goodbye frees this member's claims, so it must wait for stuck children.
             this.ended = !this.stays && this.parts.children.runNothing();
             if (this.ended) {
                 this.introductions.goodbye();
@@ -351,13 +370,16 @@ public final class HubCoordinator {
                 this.member.outbox().add(new Effect.Drained());
             }
             else {
-                this.member.note("the last child that did not stop has ended, and this member has left");
+                this.member.note("The last stuck child has ended, and this member has left the hub.");
             }
             this.drained = true;
         }
     }
 
-    /** Told once; then it goes on until the last child that does not stop has ended. */
+    /**
+     * Return whether the drain has reached a milestone. This happens once when the
+     * children have been handed over, and again when the last stuck child has ended.
+     */
     private boolean isDrained() {
         return this.member.isDraining() && (!this.drained || !this.stays && this.parts.children.runNothing())
                 && this.parts.reconciler.hasHandedOver();

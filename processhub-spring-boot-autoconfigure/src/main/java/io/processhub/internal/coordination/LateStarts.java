@@ -18,15 +18,16 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts of this member that were answered as failed, and may happen all the same: what
- * was asked is on its way still, or was carried out and not answered. For a while their
- * children stay if they come. From then on, what this member's view says is final: it has
- * every one stopped again that comes later. No clocks are compared for that, and no
- * message needs to arrive in time.
+ * Tracks start requests from this member that were reported as failed but may still take
+ * effect, because the request is still in flight or was executed without a response.
+ * <p>
+ * A child that appears within a grace period keeps running. After that period this
+ * member's view is final, and the member stops any such child that appears later. This
+ * requires neither clock comparisons nor timely message delivery.
  */
 final class LateStarts {
 
-    /** How long after its answer a start may still happen. */
+    /** How long after the reported failure a start may still take effect. */
     static final Duration OPEN = Duration.ofSeconds(10);
 
     private final LocalMember member;
@@ -37,7 +38,9 @@ final class LateStarts {
 
     private final Duration retention;
 
-    /** From when on they must not happen any more, by the numbers of their calls. */
+    /**
+     * The deadline after which a start must no longer take effect, by child and request.
+     */
     private final Map<ChildKey, Map<Long, Instant>> open = new HashMap<>();
 
     LateStarts(LocalMember member, RegistryView view, MapCalls calls, Duration retention) {
@@ -47,16 +50,16 @@ final class LateStarts {
         this.retention = retention;
     }
 
-    /** Children that may come late. */
+    /** Return the children whose start may still take effect. */
     Set<ChildKey> keys() {
         return this.open.keySet();
     }
 
-    /** These were answered as failed, though they may have begun. */
+    /** Track children whose start was reported as failed but may have begun. */
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
             closeAt(this.member.now().plus(OPEN), call, List.copyOf(keys));
-            // as long as the registry remembers children that were stopped
+            // Track them for as long as the registry retains tombstones.
             this.member.later(this.retention, () -> forget(call, keys));
         }
     }
@@ -66,7 +69,7 @@ final class LateStarts {
         this.member.timers().at(due, () -> keys.forEach((key) -> close(key, call, due)));
     }
 
-    /** Whoever has come by now stays. */
+    /** Accept a child that has appeared by its deadline, and stop tracking it. */
     private void close(ChildKey key, long call, Instant due) {
         ChildRecord row = this.view.row(key);
         if (row != null && isOf(row, call) && due.equals(dueOf(key, call))) {
@@ -89,7 +92,10 @@ final class LateStarts {
         }));
     }
 
-    /** None of this call may happen any more, nor stay if it has. */
+    /**
+     * Cancel a request: stop its tracked children, whether they have already appeared or
+     * appear later.
+     */
     void giveUp(CoordinatorInput.GiveUp wish) {
         this.open.forEach((key, byCall) -> {
             if (byCall.replace(wish.request(), Instant.MIN) != null) {
@@ -98,7 +104,10 @@ final class LateStarts {
         });
     }
 
-    /** Children that are started once more: whichever of their starts happens will do. */
+    /**
+     * Extend the deadlines of children that are being started again, because either start
+     * satisfies the caller.
+     */
     void wanted(CoordinatorInput.Start start) {
         if (this.open.isEmpty()) {
             return;
@@ -111,7 +120,10 @@ final class LateStarts {
         });
     }
 
-    /** Stops a child that came too late; answers whether a call to the map was begun. */
+    /**
+     * Withdraw a start that took effect after its deadline.
+     * @return whether a registry command was issued
+     */
     boolean settle(ChildKey key, @Nullable ChildRecord row) {
         Instant due = (row == null || row.isRemoved()) ? null : dueOf(key, row.startId());
         if (row == null || due == null || this.member.now().isBefore(due)) {

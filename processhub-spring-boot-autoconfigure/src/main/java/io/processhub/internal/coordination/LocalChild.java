@@ -16,19 +16,25 @@ import io.processhub.restart.RestartDecision;
 import io.processhub.restart.RestartHistory;
 import org.jspecify.annotations.Nullable;
 
-/** A child on this member: what its supervisor was told last, and what is known of it. */
+/**
+ * The coordinator's state for one child on this member: the latest instruction given to
+ * the child's thread, and what is known about the child.
+ */
 final class LocalChild {
 
     private ChildSpec spec;
 
     private long revision;
 
-    /** Arguments with which its thread was started. */
+    /** The arguments with which the current incarnation was started. */
     private @Nullable Object args;
 
     private Claim claim;
 
-    /** Names the thread together with the incarnation: its claim may change. */
+    /**
+     * Identifies the thread together with the incarnation, because the claim can change
+     * while the thread runs.
+     */
     private long startEpoch;
 
     private final long startId;
@@ -51,13 +57,13 @@ final class LocalChild {
 
     private boolean freezing;
 
-    /** Could not be frozen since it was started. */
+    /** Whether the current incarnation has rejected a request to freeze. */
     private boolean unwilling;
 
-    /** Its claim has changed since it was told to stop. */
+    /** Whether the claim has changed since the child was asked to stop. */
     private boolean behind;
 
-    /** Given to this member by another one, and not up yet. */
+    /** Whether another member transferred the child here and it is not up yet. */
     private boolean arriving;
 
     private boolean unfit;
@@ -67,8 +73,8 @@ final class LocalChild {
     private @Nullable String error;
 
     /**
-     * Child that is about to be started.
-     * @param arriving whether another member has given it to this one
+     * Create the state of a child that is about to be started.
+     * @param arriving whether another member transferred the child to this member
      */
     LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, boolean arriving, Instant now) {
         this.arriving = arriving;
@@ -100,7 +106,7 @@ final class LocalChild {
         return this.revision;
     }
 
-    /** What should run was changed. */
+    /** Apply a changed spec and reset the restart history. */
     void change(ChildRecord row, RestartPolicy policy) {
         this.spec = row.spec();
         this.revision = row.revision();
@@ -108,12 +114,12 @@ final class LocalChild {
         this.history = null;
     }
 
-    /** Whether it runs with other arguments than it should. */
+    /** Return whether the child is running with outdated arguments. */
     boolean isOutdated() {
         return this.phase == ChildPhase.RUNNING && !Objects.equals(this.args, this.spec.args());
     }
 
-    /** Whether it may be able to hand its state over. */
+    /** Return whether the child may be able to hand over its state. */
     boolean isWilling() {
         return !this.unwilling;
     }
@@ -126,7 +132,7 @@ final class LocalChild {
         return this.claim.role();
     }
 
-    /** Epoch under which its thread was started. */
+    /** Return the epoch under which the current incarnation was started. */
     long startEpoch() {
         return this.startEpoch;
     }
@@ -147,44 +153,49 @@ final class LocalChild {
         return this.startEpoch == epoch && this.incarnation == incarnation;
     }
 
-    /** Goes on under another claim; its thread, if it has one, stays the same. */
+    /** Switch to another claim without restarting the child's thread. */
     void follow(Claim claim) {
         this.claim = claim;
         this.behind = this.phase == ChildPhase.STOPPING;
     }
 
-    /** Whether its thread has yet to hear of its claim, if it goes on. */
+    /** Return whether the thread must be notified of a changed claim if it resumes. */
     boolean isBehind() {
         return this.behind;
     }
 
-    /** Has its thread go on under its claim. */
+    /** Return the effect that passes the current claim to the child's thread. */
     Effect.ChangeClaim changeClaim() {
         this.behind = false;
         return new Effect.ChangeClaim(key(), this.startEpoch, this.incarnation, current());
     }
 
-    /** The start of the incarnation that runs, or is to run. */
+    /** Return the effect that starts the current incarnation. */
     Effect.StartChild start() {
         return new Effect.StartChild(this.spec, current(), this.startId);
     }
 
-    /** The end of the incarnation that runs. */
+    /** Return the effect that stops the current incarnation. */
     Effect.StopChild stop(boolean orderly) {
         return new Effect.StopChild(key(), this.startEpoch, this.incarnation, orderly);
     }
 
-    /** Has the state of the incarnation offered to the one that stays. */
+    /**
+     * Return the effect that offers this incarnation's state to the surviving duplicate.
+     */
     Effect.OfferState offerState() {
         return new Effect.OfferState(key(), this.startEpoch, this.incarnation);
     }
 
-    /** The claim of the incarnation that runs, or is to run. */
+    /** Return the claim of the incarnation that is running or about to run. */
     Claim current() {
         return this.claim.with(Claim.State.RUNNING, this.incarnation, this.error);
     }
 
-    /** Whether another member has given it to this one, and waits to hear of it. */
+    /**
+     * Return whether another member transferred the child here and is waiting for it to
+     * start.
+     */
     boolean isArriving() {
         return this.arriving;
     }
@@ -195,12 +206,14 @@ final class LocalChild {
         this.arriving = false;
     }
 
-    /** The bean takes long to build, or the end takes longer than its grace. */
+    /**
+     * Record that bean creation is slow, or that a stop has exceeded its grace period.
+     */
     void markOverdue() {
         this.overdue = true;
     }
 
-    /** Whether it does not end although its grace is over. */
+    /** Return whether the child has not ended within its grace period. */
     boolean isStuck() {
         return this.phase == ChildPhase.STOPPING && this.overdue;
     }
@@ -211,13 +224,18 @@ final class LocalChild {
         this.freezing = false;
     }
 
-    /** Told to stop, unless it cannot hand over its state. */
+    /**
+     * Record a request to freeze: the child stops unless it cannot hand over its state.
+     */
     void freezing() {
         stopping();
         this.freezing = true;
     }
 
-    /** Goes on, if it was only told to freeze; answers whether it does. */
+    /**
+     * Resume the child if it was only asked to freeze.
+     * @return whether the child was resumed
+     */
     boolean goOn() {
         boolean goesOn = this.phase == ChildPhase.STOPPING && this.freezing;
         if (goesOn) {
@@ -228,19 +246,19 @@ final class LocalChild {
         return goesOn;
     }
 
-    /** Whether it runs, or may go on to do so, and was not told to stop. */
+    /** Return whether the child is running, or is freezing and may still resume. */
     boolean isToRun() {
         return this.phase == ChildPhase.RUNNING || this.phase == ChildPhase.STOPPING && this.freezing;
     }
 
-    /** Whether a command that gives its claim away may be on its way. */
+    /** Return whether a command that transfers the child's claim may be in flight. */
     boolean isOffered() {
         return this.offered;
     }
 
     /**
-     * Cancels a restart that is due: the claim is being given away. Even if no answer
-     * comes, that may happen at any time later.
+     * Record that the claim is being transferred, and cancel any pending restart. If no
+     * response arrives, the transfer may still take effect at any later time.
      */
     void offer() {
         this.offered = true;
@@ -249,56 +267,63 @@ final class LocalChild {
         }
     }
 
-    /** Its state was opened under this epoch: its claim is of use under a greater one. */
+    /**
+     * Record that the child's state was opened under the given epoch. The claim is usable
+     * again only after it has been renewed with a greater epoch.
+     */
     void superseded(long by) {
         this.supersededBy = Math.max(this.supersededBy, by);
         this.offered = true;
     }
 
-    /** The next claim has to be greater. */
+    /** Return the epoch that the next claim must exceed. */
     long supersededBy() {
         return this.supersededBy;
     }
 
-    /** Its restart is due, but may not happen now; it follows when it may. */
+    /** Mark the child as stopped, so that it is started as soon as that is permitted. */
     void awaitStart() {
         this.phase = ChildPhase.STOPPED;
         this.unfit = false;
     }
 
-    /** Whether it cannot run here, and another member is to try it. */
+    /** Return whether the child cannot run on this member and should be relocated. */
     boolean isUnfit() {
         return this.unfit;
     }
 
-    /** Nobody else tries it. */
+    /** Cancel the relocation and keep the child on this member. */
     void remain() {
         this.unfit = false;
     }
 
-    /** Why it could not be built; null if it was, or may yet be. */
+    /**
+     * Return why the bean could not be created, or {@code null} if it was created or
+     * still may be.
+     */
     @Nullable String unbuilt() {
         return (this.up || this.phase.hasThread()) ? null : this.error;
     }
 
-    /** Whether its last failure is told of though it runs. */
+    /**
+     * Return whether the given incarnation is up but still reports an earlier failure.
+     */
     boolean hasRecovered(int incarnation) {
         return this.error != null && QuarantineMark.of(this.error) == null && this.incarnation == incarnation
                 && this.phase == ChildPhase.RUNNING && this.up;
     }
 
-    /** What went wrong before is over. */
     void forgetError() {
         this.error = null;
     }
 
-    /** Keep a suspect from being started. It has no thread yet. */
+    /** Prevent a quarantine suspect from starting. The child has no thread yet. */
     void hold(boolean parked) {
         this.phase = parked ? ChildPhase.PARKED : ChildPhase.WAITING;
         this.arriving = false;
     }
 
-    /** Let a suspect start, with a new {@link QuarantineMark} or with none. */
+    /** Allow a suspect to start, with a new {@link QuarantineMark} or with none. */
     void release(@Nullable String mark) {
         this.error = mark;
         awaitStart();
@@ -310,12 +335,12 @@ final class LocalChild {
         }
     }
 
-    /** Whether it ended soon without having failed. */
+    /** Return whether the child completed normally within its restart window. */
     boolean returnsAtOnce(ExitReason reason, Instant now) {
         return reason instanceof ExitReason.Completed && this.startedAt.isAfter(now.minus(this.policy.within()));
     }
 
-    /** Its restarts are counted anew. */
+    /** Reset the restart count. */
     void forgetFailures() {
         this.history = null;
     }
@@ -333,7 +358,9 @@ final class LocalChild {
     }
 
     /**
-     * The thread has ended; answers what follows, null if that depends on the registry.
+     * Record that the child's thread has ended.
+     * @return the restart policy's decision, or {@code null} if the registry record
+     * determines what happens next
      */
     @Nullable RestartDecision exited(ExitReason reason, Instant now) {
         if (this.phase == ChildPhase.STOPPING && !RestartHistory.isDone(this.policy, reason)
@@ -359,8 +386,9 @@ final class LocalChild {
     }
 
     /**
-     * How the claim should read; {@code known} is how it reads. A wish for another
-     * incarnation stays in it until that one runs.
+     * Return the claim as it should appear in the registry. A higher incarnation in the
+     * stored claim is a restart request, and is preserved until that incarnation runs.
+     * @param known the claim as it is currently stored
      */
     Claim report(Claim known) {
         Claim.State state = this.phase.reported(this.up, this.overdue, known.state());

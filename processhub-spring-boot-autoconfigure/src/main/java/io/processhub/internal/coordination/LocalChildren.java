@@ -12,7 +12,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
-/** Children that have a thread on this member, wait for one, or are parked here. */
+/** The children that are running, waiting to run, or parked on this member. */
 final class LocalChildren {
 
     private final LocalMember member;
@@ -21,15 +21,18 @@ final class LocalChildren {
 
     private final Map<ChildKey, LocalChild> children = new LinkedHashMap<>();
 
-    /** Those whose owners are to be asked for, because members have come or gone. */
+    /**
+     * Children whose placement must be re-evaluated, usually after a membership change.
+     */
     private final Set<ChildKey> mayMove = new HashSet<>();
 
-    /** Those that were stopped here, and have not left since. */
+    /** Children that were stopped on this member and have not left it since. */
     private final Set<ChildKey> stopped = new HashSet<>();
 
     /**
-     * None yet.
-     * @param runsAgain hears of each start of a child that was stopped here
+     * Create an empty instance.
+     * @param runsAgain called whenever a child that was stopped on this member starts
+     * again
      */
     LocalChildren(LocalMember member, Consumer<ChildKey> runsAgain) {
         this.member = member;
@@ -44,7 +47,7 @@ final class LocalChildren {
         return this.children.containsKey(key);
     }
 
-    /** In the order in which they came. */
+    /** Return all children in the order in which they were added. */
     Stream<LocalChild> all() {
         return this.children.values().stream();
     }
@@ -53,18 +56,18 @@ final class LocalChildren {
         return this.children.size();
     }
 
-    /** Whether a child does not end although its time to do so is over. */
+    /** Return whether a child has not ended within its grace period. */
     boolean isStuck(ChildKey key) {
         LocalChild child = get(key);
         return child != null && child.isStuck();
     }
 
-    /** Whether none has a thread. */
+    /** Return whether no child has a thread. */
     boolean runNothing() {
         return all().noneMatch((child) -> child.phase().hasThread());
     }
 
-    /** Takes in a child, and starts it unless it is held back. */
+    /** Add a child, and start it unless it is held back by the quarantine. */
     void add(LocalChild child) {
         this.children.put(child.key(), child);
         if (child.phase() == ChildPhase.RUNNING) {
@@ -84,7 +87,7 @@ final class LocalChildren {
         }
     }
 
-    /** Stops a child for another reason than a move. */
+    /** Stop a child for a reason other than a migration. */
     void stop(LocalChild child) {
         this.stopped.add(child.key());
         stopToMove(child);
@@ -103,8 +106,8 @@ final class LocalChildren {
     }
 
     /**
-     * Has a child end, and hand over its state.
-     * @param forced whether it is not asked for its consent
+     * Ask a child to stop and hand over its state.
+     * @param forced whether the child is not allowed to defer the request
      */
     void freeze(LocalChild child, boolean forced) {
         child.freezing();
@@ -112,23 +115,22 @@ final class LocalChildren {
             .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), true, forced));
     }
 
-    /** A child that was stopped here has left: if it comes back, that is a move. */
+    /** Record that a stopped child has left, so that its return counts as a migration. */
     void forgetStop(ChildKey key) {
         this.stopped.remove(key);
     }
 
-    /** Stops each one that has a thread. */
     void stopAll() {
         all().filter((child) -> child.phase().hasThread())
             .forEach((child) -> this.member.outbox().add(child.stop(false)));
     }
 
-    /** Has each one looked at soon. */
+    /** Queue all children for reconciliation. */
     void lookAtAll() {
         this.member.work().soon(this.children.keySet());
     }
 
-    /** Has the owners of a child asked for at the next look, which is soon. */
+    /** Queue a child for reconciliation, including its placement. */
     void reconsider(ChildKey key) {
         if (has(key)) {
             doubtPlace(key);
@@ -136,22 +138,22 @@ final class LocalChildren {
         }
     }
 
-    /** Has the owners of a child asked for at the next look. */
+    /** Re-evaluate a child's placement at its next reconciliation. */
     void doubtPlace(ChildKey key) {
         this.mayMove.add(key);
     }
 
-    /** The same for all. */
+    /** Re-evaluate the placement of every child at its next reconciliation. */
     void doubtAllPlaces() {
         this.mayMove.addAll(this.children.keySet());
     }
 
-    /** A child belongs here. */
+    /** Record that a child belongs on this member. */
     void confirmPlace(ChildKey key) {
         this.mayMove.remove(key);
     }
 
-    /** Whether it is not known yet that a child belongs here. */
+    /** Return whether a child's placement has yet to be confirmed. */
     boolean mayMove(ChildKey key) {
         return this.mayMove.contains(key);
     }

@@ -17,7 +17,9 @@ import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.registry.UpdateRequests;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in what the registry map has answered, and tells those who wait for it. */
+/**
+ * Dispatches the registry map's responses to the components that are waiting for them.
+ */
 final class MapAnswers {
 
     private final LocalMember member;
@@ -69,7 +71,10 @@ final class MapAnswers {
         moved.forEach((to, keys) -> this.member.tell(new ProcessHubEvent.ChildrenMigrated(to, keys)));
     }
 
-    /** To whom a command gives what this member had, null if to nobody. */
+    /**
+     * Return the member that receives a claim or the active role through the command, or
+     * {@code null} if there is none.
+     */
     private static @Nullable MemberId target(RegistryCommand command) {
         if (command instanceof RegistryCommand.Transfer transfer) {
             return transfer.target();
@@ -78,8 +83,8 @@ final class MapAnswers {
     }
 
     /**
-     * A call without an answer is repeated after a while, from what is known then;
-     * children stay as they are.
+     * Handle a call that received no response. Its children stay as they are and are
+     * reconciled again after a delay, based on the state at that time.
      */
     void failed(CoordinatorInput.MapFailed failed) {
         List<RegistryCommand> commands = this.calls.ended(failed.call());
@@ -90,8 +95,9 @@ final class MapAnswers {
     }
 
     /**
-     * What the durable store did not take has not happened: whoever asked is told so;
-     * what follows from the state of children is tried again.
+     * Handle a call in which the durable store rejected some commands. Those commands had
+     * no effect: explicit requests fail, and commands that result from reconciliation are
+     * retried.
      */
     void refused(CoordinatorInput.MapRefused refused) {
         List<RegistryCommand> done = new ArrayList<>();

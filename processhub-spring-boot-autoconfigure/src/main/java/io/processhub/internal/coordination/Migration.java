@@ -23,21 +23,23 @@ import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 
 /**
- * Moves children of this member to others, a few at a time, as the migration strategy
- * says. <em>Cold</em>: the child stops, then its claim is given away. <em>Hot</em>: the
- * new owner builds the bean first; then, with handover, the child is frozen, its state is
- * kept, and its claim is given away; without, the claim is given away while it runs, and
- * it stops when the new one is up, or its retention is over. Whoever has the claim goes
- * on, at whatever step anybody dies.
+ * Migrates local children to other members, a few at a time, as the migration strategy
+ * specifies.
+ * <p>
+ * In a <em>cold</em> move, the child stops and its claim is then transferred. In a
+ * <em>hot</em> move, the new owner creates the bean first. With handover, the child is
+ * then frozen, its state is saved, and its claim is transferred. Without handover, the
+ * claim is transferred while the child runs, and the old instance stops when the new one
+ * is up or the retention time has elapsed.
+ * <p>
+ * If a member dies at any step, the member that has the claim continues.
  */
 final class Migration {
 
-    /** Longest time a child that was given away keeps another one from moving. */
+    /** The maximum time for which a transferred child delays the next move. */
     private static final Duration ARRIVAL_TIME = Duration.ofSeconds(3);
 
-    /**
-     * Longest time a child that was told to stop, and waits, keeps another from moving.
-     */
+    /** The maximum time for which a child that is slow to stop delays the next move. */
     private static final Duration ENDING_TIME = Duration.ofMillis(500);
 
     private final LocalMember member;
@@ -52,10 +54,10 @@ final class Migration {
 
     private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
-    /** Children whose beans are to be prepared, by node, until the end of the round. */
+    /** The children to prepare, by target node. Sent at the end of the round. */
     private final Map<String, List<ChildSpec>> toPrepare = new LinkedHashMap<>();
 
-    /** When another round is due although nothing has happened. */
+    /** The time of the next round that a timer triggers. */
     private Instant nextRound = Instant.MIN;
 
     Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles) {
@@ -67,8 +69,8 @@ final class Migration {
     }
 
     /**
-     * A child that runs here belongs elsewhere. If it was about to go, and the one that
-     * was to have it does not take it any more, it begins anew.
+     * Request the move of a running child that belongs on another member. A move in
+     * progress starts over if its target no longer accepts the child.
      */
     void want(ChildRecord row, Claim held, List<Member> owners) {
         MemberId target = (this.roles.heir(row, held, owners) == null) ? Roles.ownerWithoutClaim(row, owners) : null;
@@ -79,17 +81,18 @@ final class Migration {
     }
 
     /**
-     * Whether the claim of a child is to be given away while it runs on: never to nobody,
-     * since somebody else could take it.
+     * Return whether a child's claim should be transferred while the child keeps running.
+     * This requires a target, because any member could take a released claim.
      */
     boolean isGivenAway(ChildRecord row, List<Member> owners) {
         return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null;
     }
 
     /**
-     * The child has left. Its place is taken by the next one when it runs elsewhere: a
-     * member that has just come is slow, and what waits for it runs nowhere. Who leaves
-     * waits in vain only once: what is left when its time is over loses its state.
+     * Record that a child has left this member. The next move waits until the child runs
+     * on the target, because a newly joined member is slow and children queued there run
+     * nowhere. A draining member waits for an unresponsive target only once, because
+     * children that remain at the shutdown timeout lose their state.
      */
     void gone(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
@@ -100,24 +103,25 @@ final class Migration {
             this.moves.gone(key, target, this.member.now().plus(ARRIVAL_TIME));
         }
         else if (target != null) {
-            // or a replica that stood by has its place: there is nobody to wait for
+            // No arrival to wait for, for example because a standby was promoted instead.
             this.moves.arrived(key);
         }
         this.moves.end(key);
     }
 
-    /** The child stays after all. */
+    /** Cancel the move of a child that stays on this member. */
     void end(ChildKey key) {
         this.moves.end(key);
     }
 
-    /** Whether a child is on its way, or waits for that. */
+    /** Return whether any child is moving or waiting to move. */
     boolean isMoving() {
         return this.moves.waiting() > 0 || this.moves.moving().stream().anyMatch((key) -> !this.children.isStuck(key));
     }
 
     /**
-     * Whether the claim of a child is given away, or was, while it runs on for a while.
+     * Return whether a child is still running although its claim is being, or has been,
+     * transferred.
      */
     boolean isRetiring(ChildRecord row) {
         MoveQueue.Move move = this.moves.find(row.key());
@@ -125,8 +129,9 @@ final class Migration {
     }
 
     /**
-     * While parts of the maps are on their way to a member that has come, a child on its
-     * way would wait for them: it goes on where it is, and moves later.
+     * Pause or resume moves while Hazelcast migrates map partitions to a new member. A
+     * moving child would have to wait for those partitions, so it keeps running here and
+     * moves later.
      */
     void repartitioning(boolean on) {
         this.moves.repartitioning(on, this.member.now());
@@ -135,7 +140,7 @@ final class Migration {
         }
     }
 
-    /** Begins as many moves as the strategy admits and their targets can take. */
+    /** Begin as many moves as the strategy allows and the targets can accept. */
     void round() {
         if (!this.member.isDraining() && this.moves.waitsForPartitions(this.member.now())) {
             return;
@@ -156,7 +161,9 @@ final class Migration {
         this.toPrepare.clear();
     }
 
-    /** Children that take long to end, or do not, and keep no others from moving. */
+    /**
+     * Return the children that are slow to stop or stuck. They do not delay other moves.
+     */
     private Set<ChildKey> slow() {
         Instant before = this.member.now().minus(ENDING_TIME);
         return this.moves.moving((key, move) -> {
@@ -184,7 +191,7 @@ final class Migration {
             leave(child, move);
         }
         else if (member == null) {
-            // whoever gets it has a replica already, comes later, or keeps silent
+            // The target already has a replica, is not known yet, or is unresponsive.
             freeze(child, move);
         }
         else {
@@ -193,7 +200,7 @@ final class Migration {
         }
     }
 
-    /** First step of a cold move; the rest follows when the child has ended. */
+    /** Stop the child for a cold move. The move continues when the child has ended. */
     private void leave(LocalChild child, MoveQueue.Move move) {
         leaves(move);
         this.children.stopToMove(child);
@@ -206,12 +213,12 @@ final class Migration {
         }
     }
 
-    /** The new owner keeps silent. */
+    /** Abandon a move whose target has not responded to the request to prepare. */
     private void giveUp(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
         if (this.moves.find(key) == move && move.step() == MoveQueue.Step.PREPARING && target != null) {
             this.moves.missed(target);
-            stay(key, target + " did not answer", true);
+            stay(key, "member " + target + " did not respond in time", true);
         }
     }
 
@@ -219,7 +226,7 @@ final class Migration {
         prepared.ready().forEach((key) -> proceed(key, prepared.member()));
         prepared.failures().forEach((key, reason) -> {
             if (this.moves.isPreparing(key, prepared.member())) {
-                stay(key, prepared.member() + " cannot take it: " + reason, true);
+                stay(key, "member " + prepared.member() + " cannot accept the child: " + reason, true);
             }
         });
     }
@@ -231,7 +238,7 @@ final class Migration {
             return;
         }
         if (child.phase() == ChildPhase.RUNNING && this.roles.handsOver(child.role())) {
-            // the rest follows when it has ended
+            // The move continues when the child has ended.
             freeze(child, move);
             return;
         }
@@ -249,13 +256,13 @@ final class Migration {
         leaves(move);
         boolean patient = this.moves.mayAskForTime(child.key(), this.member.now(), this.strategies.maxDeferTime());
         if (!patient) {
-            this.member.warn("child " + child.key() + " has asked for time for " + this.strategies.maxDeferTime()
-                    + " (max-defer-time): it moves all the same");
+            this.member.warn("Child " + child.key() + " has deferred its migration for " + this.strategies.maxDeferTime()
+            + " and is now forced to move (processhub.migration.hot-swap.max-defer-time).");
         }
         this.children.freeze(child, this.member.isDraining() || !patient);
     }
 
-    /** The child asked for time, or its state cannot be handed over: it goes on here. */
+    /** Resume a child that has deferred its move or cannot hand over its state. */
     void refused(CoordinatorInput.MoveRefused refused) {
         LocalChild child = this.children.get(refused.key());
         if (child == null || !child.is(refused.epoch(), refused.incarnation()) || !child.goOn()) {
@@ -272,9 +279,10 @@ final class Migration {
     }
 
     /**
-     * A member that leaves does not keep its children: what cannot move hot moves cold,
-     * but with its state, which needs nobody else.
-     * @param exportable whether its state may yet be handed over
+     * Postpone a move that cannot proceed. A draining member cannot keep the child, so it
+     * falls back to a cold move. That move still saves the state if possible, which does
+     * not depend on the target.
+     * @param exportable whether the child's state can still be handed over
      */
     private void stay(ChildKey key, String reason, boolean exportable) {
         LocalChild child = this.children.get(key);
@@ -283,7 +291,7 @@ final class Migration {
             leaveAnyway(child, move, reason, exportable);
             return;
         }
-        // nobody waits for it: the others must not go one by one because of it
+        // Count the child as arrived, so that it does not throttle the other moves.
         this.moves.arrived(key);
         Duration pause = this.strategies.moveRetryInterval();
         this.moves.retryAt(key, this.member.now().plus(pause));
@@ -297,15 +305,15 @@ final class Migration {
             return;
         }
         if (this.roles.handsOver(child.role())) {
-            this.member.warn("child " + child.key()
-                    + " goes on elsewhere from its last checkpoint, or anew, since this member leaves: " + reason);
+            this.member.warn("Child " + child.key() + " cannot hand over its state, but this member is leaving. "
+            + "It will restart on another member from its last checkpoint, or without state. Reason: " + reason);
             this.member.tell(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
                     ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, reason));
         }
         leave(child, move);
     }
 
-    /** The new one runs. */
+    /** Handle the notification that children are running on their new member. */
     void receive(Message.Arrived arrived) {
         for (ChildKey key : arrived.keys()) {
             this.moves.runsOn(arrived.member(), key);
@@ -316,7 +324,10 @@ final class Migration {
         }
     }
 
-    /** The new one does not run yet, or the message that says so was lost. */
+    /**
+     * End the retention time: the new instance is not up yet, or its notification was
+     * lost.
+     */
     private void retireAnyway(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
         if (this.moves.find(key) == move && target != null) {
@@ -327,8 +338,8 @@ final class Migration {
     }
 
     /**
-     * The old one has to end now, if the claim has gone; otherwise the move has failed,
-     * and may be tried again.
+     * Stop the old instance if the claim has been transferred. Otherwise the move has
+     * failed and may be retried.
      */
     private void retired(ChildKey key, MoveQueue.Move move) {
         LocalChild child = this.children.get(key);

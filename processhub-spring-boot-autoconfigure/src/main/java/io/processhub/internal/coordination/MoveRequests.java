@@ -27,9 +27,9 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves that someone wants: calls of the application on this member, and orders for
- * children that this member holds. A child that was moved stays where it is until members
- * come or go.
+ * Handles manual moves: both the application's requests on this member and the resulting
+ * orders for children that this member holds. A moved child is pinned to its new member
+ * until the membership changes or a rebalance is requested.
  */
 final class MoveRequests {
 
@@ -45,12 +45,12 @@ final class MoveRequests {
 
     private final EffectiveSettings agreement;
 
-    /** Calls without an answer, by child and request. */
+    /** The requests that have not completed, by child and request number. */
     private final Map<ChildKey, Map<Long, CoordinatorInput.Move>> pending = new HashMap<>();
 
     private final Map<ChildKey, Order> orders = new HashMap<>();
 
-    /** Children that were, or are to be, moved here although they belong elsewhere. */
+    /** Children that are pinned to this member although another member owns them. */
     private final Set<ChildKey> guests = new HashSet<>();
 
     private List<MemberId> members = List.of();
@@ -64,7 +64,7 @@ final class MoveRequests {
         this.agreement = agreement;
     }
 
-    /** Where a child is to go, and who wanted it last. */
+    /** The target of a move, and when the move was last requested. */
     private record Order(MemberId target, Instant since) {
     }
 
@@ -93,23 +93,23 @@ final class MoveRequests {
 
     private @Nullable String refusal(CoordinatorInput.Move call, @Nullable ChildRecord row, @Nullable Claim claim) {
         if (row == null || row.isRemoved()) {
-            return "there is no such child";
+            return "the child does not exist";
         }
         Member target = up(call.target());
         if (target == null) {
-            return "no member " + call.target() + " takes children (expected: one of "
-                    + this.member.directory().up().stream().map(Member::id).toList() + ")";
+            return "member " + call.target() + " is unknown or not accepting children (expected: one of "
+            + this.member.directory().up().stream().map(Member::id).toList() + ")";
         }
         if (claim == null) {
-            return "no member holds it; it is about to start where it belongs";
+            return "no member holds the child; it is about to start on its owner";
         }
         if (row.claimOf(call.target()) != null) {
-            return "it is on " + call.target() + " already";
+            return "the child is already on member " + call.target();
         }
         if (!target.knows(row.spec().type())) {
-            return call.target() + " does not have its type '" + row.spec().type() + "'";
+            return "member " + call.target() + " does not have the child type '" + row.spec().type() + "'";
         }
-        return row.spec().placement().admits(target) ? null : "its placement does not admit " + call.target();
+        return row.spec().placement().admits(target) ? null : "the child's placement does not allow member " + call.target();
     }
 
     private @Nullable Member up(MemberId id) {
@@ -121,7 +121,7 @@ final class MoveRequests {
             .orElse(null);
     }
 
-    /** A child of this member is to go elsewhere, or one of another member comes here. */
+    /** Handle a move order, either as the child's holder or as the target. */
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
             this.guests.add(order.key());
@@ -146,8 +146,9 @@ final class MoveRequests {
     }
 
     /**
-     * The owners of a child as they are while someone wants it elsewhere: then only that
-     * member, or a replica that stands by would become active instead.
+     * Return the owners of a child, adjusted for manual moves, paused moves and
+     * cordoning. During a manual move the target is the only owner, because a standby on
+     * another owner would otherwise be promoted instead.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
         if (this.guests.contains(row.key())) {
@@ -166,7 +167,7 @@ final class MoveRequests {
         return List.of(target);
     }
 
-    /** The child stays here although it belongs elsewhere. */
+    /** Add this member to the owners, so that the child stays here. */
     private List<Member> withSelf(ChildRecord row, List<Member> owners, int place) {
         Member self = this.member.directory().self();
         if (self.isLeaving() || row.isRemoved() || row.claimOf(self.id()) == null || owners.contains(self)) {
@@ -178,8 +179,9 @@ final class MoveRequests {
     }
 
     /**
-     * While moves are paused a child belongs where it is, on as many members as it should
-     * have; the strategy names those that take the places of who leaves.
+     * Return the owners that apply while moves are paused: the current holders, up to the
+     * number of replicas. The strategy's owners only fill vacancies, such as those of
+     * leaving members.
      */
     private List<Member> holdersFirst(ChildRecord row, List<Member> owners) {
         if (row.isRemoved()) {
@@ -195,12 +197,15 @@ final class MoveRequests {
         return Stream.concat(holders, owners.stream()).distinct().limit(this.strategies.copies()).toList();
     }
 
-    /** Whether a child is here because somebody wanted it here. */
+    /** Return whether a child is pinned to this member. */
     boolean isGuest(ChildKey key) {
         return this.guests.contains(key);
     }
 
-    /** Who is cordoned stays, and so do children that were moved by hand. */
+    /**
+     * Unpin all children if members have joined or left. Cordoning a member does not
+     * count as a change.
+     */
     void membersChanged() {
         List<MemberId> now = this.member.directory().staying().stream().map(Member::id).toList();
         if (!now.equals(this.members)) {
@@ -209,7 +214,10 @@ final class MoveRequests {
         }
     }
 
-    /** From now on every child belongs where the strategy wants it. */
+    /**
+     * Unpin all children and fail pending moves, so that the strategy's placement
+     * applies.
+     */
     void forget() {
         this.guests.clear();
         this.orders.clear();
@@ -217,11 +225,12 @@ final class MoveRequests {
             .stream()
             .flatMap((it) -> it.values().stream())
             .toList();
-        calls.forEach((call) -> end(call,
-                "members came or went meanwhile, or a rebalance was asked for; it goes where it belongs now"));
+        calls.forEach((call) -> end(call, "the membership changed or a rebalance was requested; the child now moves to its owner"));
     }
 
-    /** Goes on with calls for a child. */
+    /**
+     * Complete the pending moves of a child that has reached its target or was stopped.
+     */
     void settle(ChildKey key, @Nullable ChildRecord row) {
         if (row == null || row.isRemoved()) {
             this.guests.remove(key);
@@ -230,7 +239,7 @@ final class MoveRequests {
         List<CoordinatorInput.Move> waiting = (calls == null) ? List.of() : List.copyOf(calls.values());
         waiting.forEach((call) -> {
             if (row == null || row.isRemoved()) {
-                end(call, "it was stopped");
+                end(call, "the child was stopped");
             }
             else if (row.claimOf(call.target()) != null) {
                 end(call, null);
@@ -239,8 +248,8 @@ final class MoveRequests {
     }
 
     private void expire(CoordinatorInput.Move call) {
-        end(call, "it has not moved to " + call.target() + " within " + PATIENCE.toSeconds()
-                + " s; MigrationDeferred events and the log of its member say why");
+        end(call, "the child has not moved to " + call.target() + " within " + PATIENCE.toSeconds()
+        + " s; see the MigrationDeferred events and the log of its current member for the cause");
     }
 
     private void end(CoordinatorInput.Move call, @Nullable String failure) {

@@ -16,15 +16,15 @@ import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import org.jspecify.annotations.Nullable;
 
-/** A start that has no answer yet, and what is known of its children. */
+/** A start request that has not completed, with the progress of each of its children. */
 final class PendingStart {
 
     private final CoordinatorInput.Start call;
 
-    /** Children of which something is yet to be heard. */
+    /** The children whose outcome is not final yet. */
     private final Map<ChildKey, ChildSpec> open = new LinkedHashMap<>();
 
-    /** Members that are to have a replica, the one that was asked first. */
+    /** The members that should run a replica. The request is sent to the first. */
     private final Map<ChildKey, List<Member>> owners = new HashMap<>();
 
     private final Map<ChildKey, List<Claim>> started = new HashMap<>();
@@ -45,40 +45,44 @@ final class PendingStart {
         return this.open.isEmpty();
     }
 
-    /** Children that were not started yet. */
+    /** Return the children whose start has not been acknowledged yet. */
     List<ChildSpec> unanswered() {
         return this.open.values().stream().filter((spec) -> !this.started.containsKey(spec.key())).toList();
     }
 
-    /** Children that were started, and have yet to get some of their replicas. */
+    /** Return the children that have started but still lack replicas. */
     List<ChildSpec> growing() {
         return this.open.values().stream().filter((spec) -> this.started.containsKey(spec.key())).toList();
     }
 
-    /** Sets who owns a child; the first one is asked to start it. */
+    /** Set the owners of a child. The first owner receives the request. */
     void ask(ChildKey key, List<Member> owners) {
         this.owners.put(key, owners);
     }
 
-    /** Who was asked to start a child, null if nobody was. */
+    /**
+     * Return the member that received the request for a child, or {@code null} if none.
+     */
     @Nullable Member asked(ChildKey key) {
         return this.owners.containsKey(key) ? this.owners.get(key).getFirst() : null;
     }
 
     /**
-     * Members have come or gone: a child that was started waits for no more replicas than
-     * before.
+     * Update the owners of a started child after a membership change. The number of
+     * awaited replicas never increases.
      */
     void expect(ChildKey key, List<Member> owners) {
         this.owners.computeIfPresent(key, (child, before) -> owners.subList(0, Math.min(owners.size(), before.size())));
     }
 
-    /** Spec of a child that was not started yet, null if it was. */
+    /**
+     * Return the spec of a child whose start has not been acknowledged, or {@code null}.
+     */
     @Nullable ChildSpec awaited(ChildKey key) {
         return this.started.containsKey(key) ? null : this.open.get(key);
     }
 
-    /** Takes note of the replicas of a child; answers whether others are to come. */
+    /** Record the replicas of a child and return whether more are expected. */
     boolean lacksReplicas(ChildKey key, List<Claim> claims) {
         if (!claims.isEmpty()) {
             this.started.put(key, claims);
@@ -86,12 +90,12 @@ final class PendingStart {
         return claims.size() < this.owners.getOrDefault(key, List.of()).size();
     }
 
-    /** Nothing more is to be heard of a child. */
+    /** Stop waiting for a child. */
     void close(ChildKey key) {
         this.open.remove(key);
     }
 
-    /** A child was not started. */
+    /** Record that a child could not be started. */
     void fail(ChildError error) {
         if (awaited(error.key()) != null) {
             this.open.remove(error.key());
@@ -99,7 +103,9 @@ final class PendingStart {
         }
     }
 
-    /** The time of the call is over: names who is still waited for. */
+    /**
+     * Fail the remaining children with a timeout that names the members still awaited.
+     */
     void expire() {
         for (ChildKey key : this.open.keySet()) {
             List<MemberId> here = this.started.getOrDefault(key, List.of()).stream().map(Claim::member).toList();
@@ -116,7 +122,7 @@ final class PendingStart {
         this.open.clear();
     }
 
-    /** Children that were answered as failed, though their start may still happen. */
+    /** Return the children that are reported as failed but may still be started. */
     List<ChildKey> doubtful() {
         return this.errors.stream()
             .filter((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum)
@@ -126,8 +132,9 @@ final class PendingStart {
     }
 
     /**
-     * Nobody has said yet that a child runs, but for the member that was asked to wait
-     * for that.
+     * Return the claim to report to the caller. A claim is reported as starting unless
+     * the caller awaited the bean and this is the first claim, because no other replica
+     * is known to be running yet.
      */
     private Claim told(Claim claim, List<Claim> claims) {
         boolean known = this.call.awaitBuilt() && claim == claims.getFirst();

@@ -15,9 +15,9 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a replica that stands by the active one when that is lost or has to leave, and
- * lets incarnations follow their claims. The active role does not move otherwise: not to
- * a better owner that joins or comes back either.
+ * Promotes a standby when the active replica is lost or must leave, and applies claim
+ * changes to running incarnations. The active role moves for no other reason, not even
+ * when a preferred owner joins or returns.
  */
 final class Promotions {
 
@@ -39,7 +39,7 @@ final class Promotions {
         this.roles = roles;
     }
 
-    /** Whether the replicas of a row need a look, beside the one that is held here. */
+    /** Return whether a replicated child has no active replica or has lost a holder. */
     boolean concern(ChildRecord row, Claim held) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
             return false;
@@ -48,8 +48,8 @@ final class Promotions {
     }
 
     /**
-     * Makes the replica of this member active if that is due; answers whether it was, so
-     * that nothing else is to be done yet.
+     * Promote the local replica if it is next in line.
+     * @return whether it is next in line, in which case nothing else should be done yet
      */
     boolean promote(ChildRecord row, Claim held, List<Member> owners, @Nullable LocalChild child) {
         if (child == null || !canAct(child.phase()) || !this.roles.lacksActive(row)
@@ -66,8 +66,9 @@ final class Promotions {
     }
 
     /**
-     * Gives the replica of this member the role that it is to have by now: settings may
-     * have changed since it got its claim. Answers whether it had another one.
+     * Correct the role of the local replica, because the settings may have changed since
+     * it received its claim.
+     * @return whether the role needed to change
      */
     boolean recast(ChildRecord row, Claim held, List<Member> owners) {
         Role due = this.roles.due(row, held, owners);
@@ -93,8 +94,8 @@ final class Promotions {
     }
 
     /**
-     * Gives the active role of a child that has stopped here to the replica of an owner
-     * that stands by, and the claim away; answers whether there is one.
+     * Promote an owner's standby and give up the claim of a child that has stopped here.
+     * @return whether there is such a standby
      */
     boolean passOn(ChildRecord row, Claim held, List<Member> owners) {
         Claim heir = this.roles.heir(row, held, owners);
@@ -116,9 +117,9 @@ final class Promotions {
     }
 
     /**
-     * Lets a child follow its claim if that only changed its role, or became active;
-     * false if the claim it runs under is no more. One that is to become active does so
-     * when the voters have agreed.
+     * Apply a role change or a promotion to a local child. A promoted child becomes
+     * active only after the voters have granted it.
+     * @return {@code false} if the claim under which the child runs no longer exists
      */
     boolean follows(LocalChild child, ChildRecord row, Claim claim) {
         if (claim.epoch() == child.epoch()) {

@@ -27,18 +27,22 @@ import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a child that crashes its member from crashing all members in turn.
+ * Prevents a child that crashes its member from crashing all members in turn.
  * <p>
  * A crashed member cannot report the cause, so every child that it ran is a suspect. The
  * first takeover is never delayed, but a temporary child is parked unless it has a
- * healthy twin. If the new member is lost right away too, suspects that resemble a
- * healthy child still start at once, and the others start in turns. From the third crash
- * on, all start in turns. A child is quarantined when its member is lost during a turn
- * that it had to itself.
+ * healthy twin (a child with the same type and arguments). If the new member is also lost
+ * shortly afterwards, suspects that resemble a healthy child still start immediately, and
+ * the others are put on trial: they start in turns, one group at a time. From the third
+ * crash on, all suspects start in turns. A child is quarantined when its member is lost
+ * during a turn in which it was the only suspect.
  */
 final class Quarantine {
 
-    /** Suspects start in at most this many groups; another crash divides one group. */
+    /**
+     * The maximum number of groups in which suspects start. A further crash subdivides
+     * the group that was on trial.
+     */
     private static final int TURNS = 8;
 
     private static final Duration MIN_TURN = Duration.ofSeconds(2);
@@ -59,7 +63,10 @@ final class Quarantine {
 
     private final IntSupplier requiredMembers;
 
-    /** Local children that wait for their turn, or for a member to spare. */
+    /**
+     * Local suspects that are waiting for their turn, or until the cluster can afford to
+     * lose a member.
+     */
     private final Set<LocalChild> queue = new LinkedHashSet<>();
 
     private List<LocalChild> onTrial = List.of();
@@ -70,13 +77,15 @@ final class Quarantine {
 
     private boolean checkScheduled;
 
-    /** Computed when first needed in a round. */
+    /** Caches {@link #isExplained} for one round. */
     private final Map<MemberId, Boolean> explained = new HashMap<>();
 
-    /** Also computed once per round. */
+    /** Computed lazily, once per round. */
     private @Nullable HealthyChildren healthy;
 
-    /** The same for the temporary children of surviving members. */
+    /**
+     * Like {@link #healthy}, but only for the temporary children of surviving members.
+     */
     private @Nullable HealthyChildren healthyTemporary;
 
     /**
@@ -94,12 +103,17 @@ final class Quarantine {
         this.requiredMembers = requiredMembers;
     }
 
-    /** Return the error text of a claim if it is a mark, otherwise null. */
+    /**
+     * Return the error text of a claim if it is a quarantine mark, otherwise {@code
+     * null}.
+     */
     static @Nullable String markOf(Claim claim) {
         return (QuarantineMark.of(claim.error()) != null) ? claim.error() : null;
     }
 
-    /** Return whether no replica may be added, because another one is a suspect. */
+    /**
+     * Return whether no replica may be added because an existing replica is a suspect.
+     */
     boolean blocksReplicas(ChildRecord row) {
         return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isGone(claim.member()));
     }
@@ -151,7 +165,8 @@ final class Quarantine {
     }
 
     /**
-     * Return whether a member was lost during a trial, which clears its other children.
+     * Return whether a member was lost while a single suspect was on trial, which clears
+     * its other children of suspicion.
      */
     private boolean isExplained(MemberId lost) {
         return this.explained.computeIfAbsent(lost, (_) -> {
@@ -183,7 +198,7 @@ final class Quarantine {
         return this.member.directory().up().size() > Math.max(1, this.requiredMembers.getAsInt());
     }
 
-    /** Start no other suspect until this one has had the time to crash this member. */
+    /** Delay other suspects until this one has had enough time to crash this member. */
     private void extendTurn(LocalChild started) {
         Duration observed = this.history.timeToCrash(started.key());
         Duration needed = observed.isZero() ? this.window.dividedBy(4)
@@ -235,7 +250,10 @@ final class Quarantine {
         this.history.flush();
     }
 
-    /** Hold a new local child back if its claim has a mark; return whether it has. */
+    /**
+     * Hold back a new local child if its claim has a quarantine mark.
+     * @return whether the child is held back
+     */
     boolean holds(LocalChild child, Claim claim) {
         String error = claim.error();
         QuarantineMark mark = QuarantineMark.of(error);
@@ -263,7 +281,10 @@ final class Quarantine {
         return true;
     }
 
-    /** A member that returns was paused or disconnected, so no child has crashed it. */
+    /**
+     * Release the suspects whose member has returned. That member was paused or
+     * disconnected, so no child has crashed it.
+     */
     void membersChanged() {
         this.history.membersChanged();
         this.children.all()
@@ -310,7 +331,10 @@ final class Quarantine {
         }
     }
 
-    /** The oldest children go first: they have run longest without a crash. */
+    /**
+     * Return the next suspects to start, oldest first, because those have run longest
+     * without a crash.
+     */
     private List<LocalChild> nextGroup() {
         // A member that has just joined may not have its copy of the registry yet.
         boolean spare = canSpareMember()
@@ -338,7 +362,10 @@ final class Quarantine {
         }
     }
 
-    /** The reconciler writes the new error text to the registry before the start. */
+    /**
+     * Release a suspect. The reconciler writes the new error text to the registry before
+     * it starts the child.
+     */
     private void release(LocalChild child, @Nullable String mark) {
         child.release(mark);
         this.member.work().soon(child.key());

@@ -12,22 +12,25 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.LocalMember;
 
 /**
- * Whether children of this member are on their way, or are taken over by it, because
- * members have come or gone. Changes that overlap are one redistribution, which ends with
- * the last of them. Nothing waits for its end but those who want to know.
+ * Tracks whether this member is moving or taking over children because of a membership
+ * change. Overlapping changes form one redistribution, which ends when the last of them
+ * has been processed. This status is informational: no other work waits for it.
  */
 final class Rebalancing {
 
     private static final Duration LOOK = Duration.ofMillis(100);
 
-    /** One that takes longer is given up: a child may never end, or never be taken. */
+    /**
+     * The time after which a redistribution is reported as incomplete. A child may never
+     * end, or never be taken over.
+     */
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
     private final LocalMember member;
 
     private final Duration retryDelay;
 
-    /** Whether nothing is left to be moved or taken over. */
+    /** Returns whether no child remains to be moved or taken over. */
     private final BooleanSupplier settled;
 
     private List<MemberId> up;
@@ -49,17 +52,16 @@ final class Rebalancing {
         return this.member.directory().up().stream().map(Member::id).toList();
     }
 
-    /** May be asked from any thread. */
+    /** Return whether a redistribution is in progress. May be called from any thread. */
     boolean isRunning() {
         return this.running;
     }
 
-    /** Members have come or gone. */
     void membersChanged() {
         List<MemberId> before = this.up;
         this.up = up();
         if (this.up.size() == 1 && this.up.equals(before)) {
-            // there is nobody to share with
+            // A single member has nothing to redistribute.
             return;
         }
         this.lastChange = this.member.now();
@@ -80,7 +82,10 @@ final class Rebalancing {
         this.member.later(LOOK, this::look);
     }
 
-    /** Members that change are looked at twice. */
+    /**
+     * End the redistribution if it has settled. This waits for the second scan, which
+     * follows each membership change after the retry delay.
+     */
     private void look() {
         boolean given = !this.member.now().isBefore(this.lastChange.plus(this.retryDelay));
         if (given && this.settled.getAsBoolean()) {

@@ -15,9 +15,10 @@ import io.processhub.internal.registry.Registry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares, child by child, what should run here with what does, and acts on the
- * difference. What should run here follows from the row (who holds a claim) and the
- * owners (who should); events only decide when to look.
+ * Compares, for each child, what should run on this member with what is running, and
+ * corrects the difference. The desired state follows from the child's record (which
+ * members hold a claim) and its owners (which members should). Events only determine when
+ * a child is reconciled.
  */
 final class Reconciler {
 
@@ -79,8 +80,8 @@ final class Reconciler {
     }
 
     /**
-     * Looks at children that wait for a look, at most one batch of them, and sends what
-     * follows; answers whether any is left.
+     * Reconcile at most one batch of queued children and send the resulting commands.
+     * @return whether more children are queued
      */
     boolean round() {
         List<ChildKey> keys = this.member.work().take(Outbox.BATCH);
@@ -101,8 +102,8 @@ final class Reconciler {
     }
 
     /**
-     * Whether nothing is left to be done for children here. Those that do not stop do not
-     * keep this member from leaving, nor does a quorum that stays away.
+     * Return whether this member has no work left for its children. Neither stuck
+     * children nor a quorum that does not return prevent it from leaving.
      */
     boolean hasHandedOver() {
         if (this.quorum.quorums().isMissing()) {
@@ -113,7 +114,7 @@ final class Reconciler {
                 && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
     }
 
-    /** Whether the only claims of this member are those of children that do not stop. */
+    /** Return whether this member's only claims are those of stuck children. */
     private boolean holdsNothingButStuckChildren() {
         return this.children.all().allMatch(LocalChild::isStuck) && this.registry.view()
             .list(this.member.self(), "", Integer.MAX_VALUE)
@@ -121,7 +122,9 @@ final class Reconciler {
             .allMatch((row) -> this.children.has(row.key()));
     }
 
-    /** Without a quorum nothing runs, and nothing else is decided. */
+    /**
+     * Stop a child because the quorum is missing. Nothing else is decided without one.
+     */
     private void suspend(ChildKey key) {
         LocalChild child = this.children.get(key);
         if (child != null && child.isToRun()) {
@@ -152,7 +155,10 @@ final class Reconciler {
         }
     }
 
-    /** The claim under which the child runs here is no more: it has to end, at once. */
+    /**
+     * Handle a child whose claim no longer exists: abort it if it is still running.
+     * @return the child, or {@code null} if it has ended and was removed
+     */
     private @Nullable LocalChild lostClaim(ChildRecord row, LocalChild child, @Nullable Claim own) {
         if (!child.phase().hasThread()) {
             drop(child);
@@ -225,7 +231,7 @@ final class Reconciler {
         }
     }
 
-    /** The child has yet to follow its claim, or to end. */
+    /** Handle a child that has yet to switch to its record's newer claim, or to end. */
     private void settleAhead(ChildRecord row, Claim claim, LocalChild child) {
         if (child.isToRun() && row.isRemoved()) {
             this.children.stop(child);
@@ -236,8 +242,8 @@ final class Reconciler {
     }
 
     /**
-     * Someone, perhaps this member, has granted a claim that is not made use of yet. The
-     * holder always obeys.
+     * Handle a claim of this member that has no local child yet. The holder honors the
+     * claim regardless of which member created it.
      */
     private void settleGranted(ChildRecord row, Claim claim) {
         if (row.isRemoved()) {
@@ -247,12 +253,12 @@ final class Reconciler {
             this.decisions.add(row);
         }
         else if (!this.member.directory().self().knows(row.spec().type())) {
-            // whoever comes that does may have it, and tries it anew
+            // A member that has the type can take the claim and start from scratch.
             this.claims.release(row, claim);
         }
         else if (this.roles.permit(row.key(), claim)) {
             this.restarts.start(row, claim);
-            // an earlier version hands parked children on as such
+            // Earlier versions transfer parked children with the state FAILED.
             if (claim.role() == Role.PASSIVE || claim.state() == Claim.State.FAILED) {
                 this.member.work().soon(row.key());
             }

@@ -23,18 +23,19 @@ import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the incarnations of this member's children: starts the first one, ends one that
- * new arguments or somebody's wish have outdated, restarts children when their policies
- * say so, and tells of those that are parked.
+ * Manages the incarnations of local children. It starts the first incarnation, ends an
+ * incarnation when the arguments change or a restart is requested, restarts children
+ * according to their policies, and publishes an event when a child is parked.
  */
 final class Restarts {
 
     /**
-     * Time in which a bean is expected to be built; then the child is shown as starting.
+     * The time within which a bean is expected to be created. After that, the child is
+     * reported as starting.
      */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** Time after which a child that runs again is thought to have recovered. */
+    /** The time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
     private final LocalMember member;
@@ -51,14 +52,17 @@ final class Restarts {
 
     private final Quarantine quarantine;
 
-    /** Of children whose specs name none. */
+    /** The policy for children whose spec has none. */
     private final RestartPolicy defaultPolicy;
 
     private final Duration retryDelay;
 
     private final SequencedSet<ChildKey> starting = new LinkedHashSet<>();
 
-    /** Types of permanent children that return at once, each told of once. */
+    /**
+     * The types of permanent children that return immediately, so that each type is
+     * logged only once.
+     */
     private final Set<String> returning = new HashSet<>();
 
     Restarts(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorums, Roles roles,
@@ -134,10 +138,10 @@ final class Restarts {
         RestartDecision decision = child.exited(signal.reason(), this.member.now());
         if (decision instanceof RestartDecision.Restart restart) {
             if (child.returnsAtOnce(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
-                this.member.warn("child " + child.key()
-                        + " returned from its run method at once, and is started again and again, as it is permanent;"
-                        + " if children of type " + child.spec().type()
-                        + " may end, let their restart mode be transient");
+                this.member.warn("Child " + child.key()
+                + " returned from its run method immediately and will be restarted repeatedly because it is"
+                + " permanent. If children of type " + child.spec().type()
+                + " are allowed to complete, set their restart mode to transient (processhub.restart.mode).");
             }
             this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
         }
@@ -147,8 +151,8 @@ final class Restarts {
     }
 
     /**
-     * Tells the holder of a claim, wherever it is, that its child is to be started anew:
-     * the claim names an incarnation that has not been.
+     * Request a restart by incrementing the incarnation in the claim. The holder, which
+     * can be any member, restarts the child when it sees the updated record.
      */
     void restart(CoordinatorInput.Restart wish) {
         ChildRecord row = this.registry.view().row(wish.key());
@@ -181,7 +185,7 @@ final class Restarts {
         }
     }
 
-    /** Starts the first incarnation of a child on this member. */
+    /** Start the first incarnation of a child on this member. */
     void start(ChildRecord row, Claim claim) {
         ChildSpec spec = row.spec();
         LocalChild child = new LocalChild(row, claim, policy(spec),
@@ -195,10 +199,7 @@ final class Restarts {
         this.children.add(child);
     }
 
-    /**
-     * Somebody has changed what should run. A child that is down gets another try with
-     * new arguments.
-     */
+    /** Apply a changed spec. A child that is down is retried if its arguments changed. */
     void change(ChildRecord row, LocalChild child) {
         boolean anew = !Objects.equals(child.spec().args(), row.spec().args());
         child.change(row, policy(row.spec()));
@@ -208,7 +209,10 @@ final class Restarts {
         }
     }
 
-    /** The child goes on with new arguments, and its state, when it has ended. */
+    /**
+     * Stop a child so that it restarts with its new arguments, handing over its state if
+     * possible.
+     */
     void endOutdated(LocalChild child) {
         if (child.isWilling() && this.roles.handsOver(child.role())) {
             this.children.freeze(child, true);
@@ -218,7 +222,9 @@ final class Restarts {
         }
     }
 
-    /** Somebody wants another incarnation; it follows when the child has no thread. */
+    /**
+     * Begin a requested restart. The new incarnation starts once the thread has ended.
+     */
     void beginRestart(LocalChild child) {
         child.forgetFailures();
         child.forgetMark();
@@ -231,9 +237,9 @@ final class Restarts {
     }
 
     /**
-     * A child ends because its state was opened under a greater epoch. If the registry
-     * still says that it belongs here, its claim is renewed under one that is greater
-     * again; else the answer of the map tells who has it.
+     * Abort a child whose state was opened under a greater epoch. If the registry still
+     * assigns the child to this member, its claim is renewed under an even greater epoch.
+     * Otherwise the map's response identifies the holder.
      */
     void superseded(CoordinatorInput.ClaimSuperseded superseded) {
         LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
@@ -247,8 +253,9 @@ final class Restarts {
     }
 
     /**
-     * What answered once that it may not act has perhaps been believed, so it never acts
-     * again. If the child still belongs here, another incarnation takes its place.
+     * Abort a fenced incarnation. Once an incarnation has reported that it is inactive,
+     * the application may have acted on that, so it must never become active again. If
+     * the child still belongs here, a new incarnation replaces it.
      */
     void fenced(CoordinatorInput.ChildFenced fenced) {
         LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());

@@ -13,8 +13,8 @@ import io.processhub.internal.protocol.StoredRow;
 import io.processhub.internal.registry.RegistryView;
 
 /**
- * When this member takes over children that have come back from the durable store: once
- * the cluster has settled, and a limited number in each second.
+ * Throttles the takeover of children that were restored from the durable store. Takeovers
+ * begin once the cluster has settled and then proceed at a limited rate.
  */
 final class RestoredChildren {
 
@@ -24,11 +24,11 @@ final class RestoredChildren {
 
     private final TakeoverPace pace;
 
-    /** Children that wait for their turn, in the order in which they were looked at. */
+    /** The children that are waiting for their turn, in the order of reconciliation. */
     private final SequencedSet<ChildKey> waiting = new LinkedHashSet<>();
 
     /**
-     * Children whose turn it was; they need not wait again if they are asked for twice.
+     * The children that have been admitted, and do not wait again on a second attempt.
      */
     private final Set<ChildKey> admitted = new HashSet<>();
 
@@ -41,8 +41,8 @@ final class RestoredChildren {
     }
 
     /**
-     * Whether this member may take over a child now; if not, it is looked at again when
-     * its turn comes. All but those from the store may be taken at any time.
+     * Return whether this member may take over a child now. If not, the child is
+     * reconciled again when its turn comes. Only restored children are throttled.
      */
     boolean admits(ChildRecord row) {
         ChildKey key = row.key();
@@ -61,7 +61,7 @@ final class RestoredChildren {
         return this.admitted.contains(key);
     }
 
-    /** Whether a child is looked at again when its turn comes. */
+    /** Return whether a child is waiting for its turn. */
     boolean isWaiting(ChildKey key) {
         return this.waiting.contains(key);
     }

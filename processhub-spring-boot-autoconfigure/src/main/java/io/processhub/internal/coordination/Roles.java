@@ -16,9 +16,10 @@ import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the replicas of a child are to each other, and which of them need the votes of a
- * quorum. Where at most one may be active, voters keep the child for that one: its claim
- * is fenced. The others need no more than the lease of their member.
+ * Determines the roles of a child's replicas, and which claims need a grant from the
+ * quorum. If at most one replica may be active, the voters reserve the child for that
+ * replica, and its claim is called <em>fenced</em>. Other claims need only their member's
+ * lease.
  */
 final class Roles {
 
@@ -41,24 +42,27 @@ final class Roles {
         return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive();
     }
 
-    /** Whether a child may run here under its claim now; asks the voters otherwise. */
+    /** Return whether a child may run under its claim now. If not, request the grant. */
     boolean permit(ChildKey key, Claim claim) {
         return !isFenced(claim.role()) || this.quorum.grants().permit(key, claim.epoch());
     }
 
-    /** Whether the voters keep a child for this member, but under a later epoch. */
+    /**
+     * Return whether the voters reserve a child for this member, but under a later epoch.
+     */
     boolean isAhead(ChildKey key, Claim claim) {
         return isFenced(claim.role()) && this.quorum.grants().isAhead(key, claim.epoch());
     }
 
-    /** Whether the voters keep a child of this member for somebody else. */
+    /** Return whether a local child has lost the grant for its epoch. */
     boolean isTakenAway(LocalChild child) {
         return isFenced(child.role()) && this.quorum.lease().epochOf(child.key()) != child.epoch();
     }
 
     /**
-     * Epoch under which this member may claim a child of which {@code above} is the last
-     * one; 0 if it may not yet.
+     * Return the epoch under which this member may claim a child, or 0 if it may not
+     * claim the child yet.
+     * @param above the child's latest epoch
      */
     long epochFor(ChildKey key, Role role, long above, long preferred) {
         if (isFenced(role)) {
@@ -67,7 +71,10 @@ final class Roles {
         return mayAdd(key) ? preferred : 0;
     }
 
-    /** Epoch under which a child that has stopped may be handed over; 0 if not yet. */
+    /**
+     * Return the epoch under which a stopped child may be transferred, or 0 if it may not
+     * be transferred yet.
+     */
     long epochToHand(ChildRecord row, Role role, MemberId to) {
         if (isFenced(role)) {
             return this.quorum.grants().epochToHand(row.key(), to, row.epoch());
@@ -76,9 +83,10 @@ final class Roles {
     }
 
     /**
-     * Claims that are not fenced wait until a quorum has confirmed this member since
-     * someone left: the smaller side of a split must not write rows that outdo those of
-     * the larger one.
+     * Return whether a claim that is not fenced may be added, and schedule a retry if
+     * not. A quorum must have confirmed this member since the last departure, because the
+     * minority side of a partition must not write records that supersede those of the
+     * majority.
      */
     private boolean mayAdd(ChildKey key) {
         Instant confirmed = this.quorum.voting().isRequired() ? this.quorum.lease().until() : Instant.MAX;
@@ -91,8 +99,8 @@ final class Roles {
     }
 
     /**
-     * Whether a replica that moves hands over its state: there is one state for each
-     * child, that of the active replica if there is only one.
+     * Return whether a moving replica hands over its state. A child has only one state,
+     * which belongs to its sole replica or its single active replica.
      */
     boolean handsOver(Role role) {
         return this.strategies.handsOver()
@@ -100,23 +108,22 @@ final class Roles {
     }
 
     /**
-     * Whether a replica moves hot. One that stands by does not, nor one that is active
-     * alone, and would overlap with its successor because it does not hand over its
-     * state.
+     * Return whether a replica moves hot. A standby does not. Neither does a single
+     * active replica without handover, because it would overlap with its successor.
      */
     boolean movesHot(Role role) {
         boolean overlaps = this.strategies.copies() == 1 || !this.strategies.hasOneActive();
         return this.strategies.isHot() && (overlaps || handsOver(role));
     }
 
-    /** Claims whose holders are not gone. */
+    /** Return the claims whose holders have not left or died. */
     List<Claim> live(ChildRecord row) {
         return hasGone(row) ? row.claims().stream().filter((claim) -> !this.member.isGone(claim.member())).toList()
                 : row.claims();
     }
 
     boolean hasGone(ChildRecord row) {
-        // asked for every row whenever members come or go
+        // Avoid streams: this runs for every record on every membership change.
         for (Claim claim : row.claims()) {
             if (this.member.isGone(claim.member())) {
                 return true;
@@ -125,7 +132,7 @@ final class Roles {
         return false;
     }
 
-    /** Whether replicas stand by, and none is active. */
+    /** Return whether the child should have one active replica and has none. */
     boolean lacksActive(ChildRecord row) {
         return !row.isRemoved() && this.strategies.hasOneActive() && !has(live(row), Role.ACTIVE);
     }
@@ -140,8 +147,9 @@ final class Roles {
     }
 
     /**
-     * The replica that is to become active: of the first owner that has one, else the
-     * eldest; a parked one only if there is no other. Null if none can.
+     * Return the standby to promote, or {@code null} if there is none. Standbys on owners
+     * take precedence, then those on the oldest members. A parked standby is chosen only
+     * if there is no other.
      */
     @Nullable Claim successor(ChildRecord row, List<Member> owners) {
         Claim parked = null;
@@ -155,8 +163,9 @@ final class Roles {
     }
 
     /**
-     * The replica that becomes active when the one under this claim has ended: it stands
-     * by at an owner. Null if there is none, or this one is not the only active one.
+     * Return the standby on an owner that is promoted when the replica with the given
+     * claim has ended. Returns {@code null} if there is none, or if the given claim is
+     * not that of the single active replica.
      */
     @Nullable Claim heir(ChildRecord row, Claim held, List<Member> owners) {
         if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive()) {
@@ -168,7 +177,7 @@ final class Roles {
         return fit ? next : null;
     }
 
-    /** Claims that can become active: those of owners first, then those of others. */
+    /** Return the standby claims: first those of owners, then those of other members. */
     private List<Claim> inOrder(List<Claim> claims, List<Member> owners) {
         if (!has(claims, Role.PASSIVE)) {
             return List.of();
@@ -187,9 +196,9 @@ final class Roles {
     }
 
     /**
-     * Role of a replica that has a claim: active where all do the work; where one does,
-     * only the first owner of those that are active stays so. What the strategy does not
-     * say changes nothing.
+     * Return the role that a replica should have. If the strategy makes all replicas
+     * active, the role is active. If it allows only one and several are active, only the
+     * first owner among them stays active. In all other cases the role is unchanged.
      */
     Role due(ChildRecord row, Claim held, List<Member> owners) {
         Role others = this.strategies.role(Math.max(1, this.strategies.copies() - 1));
@@ -213,8 +222,8 @@ final class Roles {
     }
 
     /**
-     * Role in which this member, an owner without a claim, is to take one; null if
-     * somebody else has to go first.
+     * Return the role in which this member, an owner without a claim, should take one, or
+     * {@code null} if another member must go first.
      */
     @Nullable Role toTake(ChildRecord row, List<Member> owners, int place) {
         if (!this.strategies.hasOneActive()) {
@@ -227,7 +236,7 @@ final class Roles {
         return (first && successor(row, owners) == null) ? Role.ACTIVE : null;
     }
 
-    /** The first owner that has no claim yet, null if all have one. */
+    /** Return the first owner without a claim, or {@code null} if every owner has one. */
     static @Nullable MemberId ownerWithoutClaim(ChildRecord row, List<Member> owners) {
         for (Member owner : owners) {
             if (row.claimOf(owner.id()) == null) {

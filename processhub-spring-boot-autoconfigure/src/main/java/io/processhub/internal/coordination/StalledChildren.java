@@ -21,14 +21,14 @@ import io.processhub.internal.registry.Registry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds children that should run and have not for 30 s, whatever the cause. Logs and
- * counts them by the step that they wait for, and has them reconciled again. The step is
- * derived from the current state, so this does not depend on the notification that may
- * have been lost.
+ * Detects children that should be running but have not run for 30 s, whatever the cause.
+ * It logs and counts them by the step that they are waiting for, and queues them for
+ * reconciliation. The step is derived from the current state, so detection does not
+ * depend on a notification that may have been lost.
  * <p>
- * A member reports the children that it has claimed; the oldest member also reports those
- * that no member has claimed. Children that are parked or wait for a restart are left to
- * their restart policy.
+ * Each member reports the children that it has claimed. The oldest member also reports
+ * those that no member has claimed. Children that are parked or waiting for a restart are
+ * left to their restart policy.
  */
 final class StalledChildren {
 
@@ -78,7 +78,10 @@ final class StalledChildren {
         this.member.later(CHECK_INTERVAL, this::check);
     }
 
-    /** A child has started here, even if it stops again before the next check. */
+    /**
+     * Reset the stall time of a child that has started, even if it stops again before the
+     * next check.
+     */
     void started(ChildKey key) {
         this.stalls.remove(key);
     }
@@ -115,7 +118,10 @@ final class StalledChildren {
         return row != null && row.claimOf(this.member.self()) != null;
     }
 
-    /** Return what a child waits for, or null if it runs or is not expected to. */
+    /**
+     * Return the step that a child is waiting for, or {@code null} if it is running or
+     * not expected to run.
+     */
     private @Nullable StallStep step(ChildRecord row) {
         if (row.isRemoved()) {
             return null;
@@ -141,7 +147,7 @@ final class StalledChildren {
         if (claim == null || !waitsHere) {
             return StallStep.OWNER;
         }
-        // With its grant, or without the need for one, it waits for a command that fails.
+        // A child that has its grant, or needs none, is waiting for a failing command.
         boolean granted = !this.roles.isFenced(claim.role()) || this.quorum.lease().epochOf(row.key()) >= claim.epoch();
         return granted ? StallStep.REGISTRY : StallStep.GRANT;
     }

@@ -30,14 +30,14 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts that other members, or this one, have asked this member for, because it owns the
- * children.
+ * The owner's side of a start: handles the start requests that any member, including this
+ * one, sends to this member.
  */
 final class StartRequestHandler {
 
     /**
-     * How often a request is passed on before whoever has it serves it; a move puts right
-     * what was wrong.
+     * How often a request is forwarded before the receiver serves it regardless of
+     * ownership. A later migration corrects the placement.
      */
     private static final int MAX_HOPS = 3;
 
@@ -88,10 +88,12 @@ final class StartRequestHandler {
 
         private boolean confirmed;
 
-        /** Whether the map was asked to create the child. */
+        /** Whether the command that creates the record has been issued. */
         private boolean begun;
 
-        /** Why the child could not be built; it is answered when its row is removed. */
+        /**
+         * Why the bean could not be created. Reported once the record has been removed.
+         */
         private @Nullable String unbuilt;
 
         Order(Message.StartChildren from, ChildSpec spec, Instant deadline) {
@@ -105,7 +107,7 @@ final class StartRequestHandler {
 
     }
 
-    /** Children for which something is left to do. */
+    /** Return the children that have pending requests. */
     Set<ChildKey> keys() {
         return this.orders.keySet();
     }
@@ -114,7 +116,7 @@ final class StartRequestHandler {
         return this.orders.isEmpty();
     }
 
-    /** Takes the children that this member owns, and passes on the others. */
+    /** Accept the children that this member owns, and forward the others. */
     void receive(Message.StartChildren message) {
         if (this.strategies.trustsCaller() && isAdmitted(message.specs())) {
             message.specs().forEach((spec) -> accept(message, spec));
@@ -156,7 +158,7 @@ final class StartRequestHandler {
         this.member.work().soon(spec.key());
     }
 
-    /** The bean of a child is built. */
+    /** Continue the requests for a child whose bean has been created. */
     void up(ChildKey key) {
         if (this.orders.containsKey(key)) {
             this.member.work().soon(key);
@@ -164,7 +166,8 @@ final class StartRequestHandler {
     }
 
     /**
-     * Goes on with the orders for a child; answers whether a call to the map was begun.
+     * Advance the requests for a child.
+     * @return whether a registry command was issued
      */
     boolean settle(ChildKey key, @Nullable ChildRecord row) {
         Deque<Order> waiting = this.orders.get(key);
@@ -188,16 +191,17 @@ final class StartRequestHandler {
     }
 
     /**
-     * Whoever was asked first has started the child, and is gone: it is answered when
-     * somebody has taken it over.
+     * Return whether an earlier recipient of the same request has already created the
+     * record, typically a member that has since died. The request is acknowledged once
+     * the child has been taken over.
      */
     private boolean isOrphaned(Order order, @Nullable ChildRecord row) {
         return row != null && !row.isRemoved() && row.startId() == order.request;
     }
 
     /**
-     * A child that is to be built before its start is answered, and cannot be, is to be
-     * as if it had never been started.
+     * Withdraw the start of a child whose bean was awaited but could not be created, as
+     * if the child had never been started.
      */
     private boolean withdrawUnbuilt(Order order, @Nullable ChildRecord row) {
         if (!order.awaitBuilt || row == null || row.isRemoved() || row.startId() != order.request) {
@@ -217,13 +221,16 @@ final class StartRequestHandler {
         return true;
     }
 
-    /** Whether a child that runs here, or is about to, is waited for. */
+    /** Return whether the response must wait until the local bean has been created. */
     private boolean isAwaited(Order order, ChildRecord row) {
         LocalChild child = this.children.get(row.key());
         return order.awaitBuilt && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
     }
 
-    /** A bean may take longer than a start, unless this member is about to leave. */
+    /**
+     * Return whether a request has expired. A request that awaits the bean has more time,
+     * unless this member is draining.
+     */
     private boolean isLate(Order order) {
         boolean patient = order.awaitBuilt && !this.member.isDraining();
         return order.unbuilt == null
@@ -232,11 +239,11 @@ final class StartRequestHandler {
 
     private boolean answer(Order order, @Nullable ChildRecord row) {
         if (order.unbuilt != null) {
-            fail(order, new ChildError.Refused(order.spec.key(), "it could not be built, " + order.unbuilt));
+            fail(order, new ChildError.Refused(order.spec.key(), "the bean could not be created: " + order.unbuilt));
             return true;
         }
         if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
-            // to start it once more would undo the stop
+            // Starting the child again would undo the stop.
             fail(order, new ChildError.Refused(row.key(), Message.StartAnswer.STOPPED));
             return true;
         }
@@ -258,8 +265,8 @@ final class StartRequestHandler {
     }
 
     /**
-     * Asks the map. A row that the view has, but the map may have lost, is confirmed
-     * before it is relied on.
+     * Issue the next registry command for a request. A record in the view is confirmed
+     * before it is relied on, because the map may have lost it.
      */
     private boolean call(Order order, @Nullable ChildRecord row) {
         if (row != null && row.isRemoved() && !row.claims().isEmpty()) {
@@ -283,7 +290,10 @@ final class StartRequestHandler {
         return this.quorum.grants().isRefused(order.spec.key()) && askWhoHas(order, row);
     }
 
-    /** Somebody holds a child of which this member does not know: the map may. */
+    /**
+     * Read the record from the map, because the voters reserve the child for another
+     * member although the view has no record of it.
+     */
     private boolean askWhoHas(Order order, @Nullable ChildRecord row) {
         if (row != null || order.confirmed) {
             return false;
@@ -294,8 +304,9 @@ final class StartRequestHandler {
     }
 
     /**
-     * There is no quorum any more. If there is none a lease later either, what has not
-     * begun is refused, so that nobody waits until the time of the call is over.
+     * Handle the loss of the quorum. If it is still missing one lease duration later,
+     * requests that have not begun are rejected, so that callers do not have to wait for
+     * their timeout.
      */
     void quorumLost() {
         this.member.later(this.times.duration(), () -> {
@@ -306,19 +317,22 @@ final class StartRequestHandler {
         });
     }
 
-    /** The durable store did not take the child. */
+    /** Fail the requests for a child that the durable store has rejected. */
     void refused(ChildKey key, String reason) {
         fail(key, new ChildError.NotStored(key, reason));
     }
 
     /**
-     * The map did not answer: whoever asked has to be told that the outcome is unknown.
+     * Report an unknown outcome for a child's requests because the map did not respond.
      */
     void mapFailed(ChildKey key) {
         fail(key, new ChildError.TimedOut(key, "the registry map"));
     }
 
-    /** But for children that are not there yet, or still, though they cannot be built. */
+    /**
+     * Fail the requests for a child, except those whose bean could not be created. Those
+     * fail when their record has been withdrawn.
+     */
     private void fail(ChildKey key, ChildError error) {
         fail(key, error, (order) -> order.unbuilt == null);
     }

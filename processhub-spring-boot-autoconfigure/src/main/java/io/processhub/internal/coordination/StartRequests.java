@@ -22,9 +22,9 @@ import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
 
 /**
- * Starts that the application on this member has asked for, until all answers are in and
- * the children have their replicas: the first owner of a child answers, and its row tells
- * of the others.
+ * The caller's side of a start: tracks the application's start requests on this member
+ * until all responses have arrived and all children have their replicas. The first owner
+ * of a child responds, and the other replicas are observed in the child's record.
  */
 final class StartRequests {
 
@@ -40,10 +40,10 @@ final class StartRequests {
 
     private final Map<Long, PendingStart> pending = new LinkedHashMap<>();
 
-    /** Starts of children that have yet to get some of their replicas. */
+    /** The requests of the children that have started but still lack replicas. */
     private final Map<ChildKey, PendingStart> growing = new HashMap<>();
 
-    /** Calls that wait for the first quorum. */
+    /** The requests that are waiting for the first quorum. */
     private final List<CoordinatorInput.Start> waiting = new ArrayList<>();
 
     private final LateStarts late;
@@ -81,7 +81,9 @@ final class StartRequests {
         completeIfDone(start);
     }
 
-    /** Refuses a start, unless there has been no quorum yet: then it waits for one. */
+    /**
+     * Queue a request if the first quorum has not formed yet, and reject it otherwise.
+     */
     private void await(PendingStart start) {
         if (!this.quorums.isAwaited()) {
             refuseForLackOfQuorum(start);
@@ -106,7 +108,7 @@ final class StartRequests {
         complete(start);
     }
 
-    /** Starts what has waited for the first quorum. */
+    /** Begin the requests that were waiting for the first quorum. */
     void quorumChanged() {
         if (!this.quorums.isMissing()) {
             List<CoordinatorInput.Start> ready = List.copyOf(this.waiting);
@@ -173,15 +175,15 @@ final class StartRequests {
     }
 
     /**
-     * What the application is told, this member knows: even if the news of the new row is
-     * late and all who have the row die, the child is not lost. Version 0 gives way to
-     * any real row.
+     * Add an acknowledged start to the view. The child then survives even if the record's
+     * broadcast is delayed and all members that have the record die. Version 0 ensures
+     * that any real record replaces this one.
      */
     private void remember(ChildSpec spec, Claim claim, long request) {
         this.registry.learn(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
     }
 
-    /** The row of a child is another one than before. */
+    /** Check the replicas of a child whose record may have changed. */
     void rowChanged(ChildKey key) {
         PendingStart start = this.growing.get(key);
         if (start != null) {
@@ -190,7 +192,10 @@ final class StartRequests {
         }
     }
 
-    /** Whoever waits for the replicas of a child that runs no more waits in vain. */
+    /**
+     * Keep waiting for a child only if it lacks replicas and is still registered under
+     * this request.
+     */
     private void look(PendingStart start, ChildKey key) {
         ChildRecord row = this.registry.view().row(key);
         boolean runs = row != null && !row.isRemoved() && row.startId() == start.call().request();
@@ -208,8 +213,8 @@ final class StartRequests {
     }
 
     /**
-     * News may have missed those who are to have a replica, or come from them and have
-     * missed this member: it tells of the children again, and asks the map for them.
+     * Broadcast and re-read the records of children that still lack replicas. The other
+     * owners may have missed the record, or this member may have missed their claims.
      */
     private void seekReplicas(long request) {
         PendingStart start = this.pending.get(request);
@@ -225,7 +230,7 @@ final class StartRequests {
         }
     }
 
-    /** Asks others for what those who are gone were asked for. */
+    /** Resend the requests whose recipient has left to the new owners. */
     void membersChanged() {
         for (PendingStart start : List.copyOf(this.pending.values())) {
             route(start, start.unanswered().stream().filter((spec) -> {
@@ -263,7 +268,8 @@ final class StartRequests {
     }
 
     private void complete(PendingStart start) {
-        // one that undoes no stop may come at any time; to withdraw it would be a stop
+        // A start that never undoes a stop is harmless at any time, whereas withdrawing
+        // it would count as a stop.
         if (!start.call().unlessStopped()) {
             this.late.add(start.call().request(), start.doubtful());
         }

@@ -27,8 +27,8 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops that the application on this member has asked for. First the registry map says
- * that the child should run nowhere, then its holders give up their claims as it ends.
+ * Tracks the application's stop requests on this member. A stop first marks the child's
+ * record as removed. The holders then release their claims as their instances end.
  */
 final class StopRequests {
 
@@ -44,7 +44,10 @@ final class StopRequests {
 
     private final Map<ChildKey, List<Stop>> byKey = new HashMap<>();
 
-    /** Children that nobody holds any more, unless this member is cut off. */
+    /**
+     * Children that appear to have no holder, pending the quorum's confirmation that this
+     * member is not partitioned.
+     */
     private final Set<ChildKey> unconfirmed = new LinkedHashSet<>();
 
     StopRequests(LocalMember member, RegistryView view, MapCalls calls, QuorumProtocol quorum) {
@@ -58,7 +61,10 @@ final class StopRequests {
 
         private final CoordinatorInput.Stop call;
 
-        /** Stamp of its removals, by which an answer is known even after a retry. */
+        /**
+         * The timestamp of this request's removals, which identifies them even after a
+         * retry.
+         */
         private final long begunAt;
 
         private final Map<ChildKey, Stop> open = new LinkedHashMap<>();
@@ -74,33 +80,38 @@ final class StopRequests {
 
     }
 
-    /** Stop of one child for one call. */
+    /** The stop of one child within one request. */
     private static final class Stop {
 
         private final Pending call;
 
-        /** Null until the map has confirmed it. */
+        /**
+         * The holders at the time of the removal, or {@code null} until the map confirms
+         * it.
+         */
         private @Nullable List<MemberId> holders;
 
-        /** Start that is to be undone; null until this member knows of one. */
+        /**
+         * The ID of the start to undo, or {@code null} until this member knows of one.
+         */
         private @Nullable Long startId;
 
-        /** Who held the child under that start, as far as this member knew. */
+        /** The holders under that start, according to this member's view. */
         private List<MemberId> before = List.of();
 
-        /** Whether a removal may have been carried out without an answer. */
+        /** Whether a removal may have been executed without a response. */
         private boolean doubtful;
 
         private Instant removedAt = Instant.MIN;
 
-        /** When nobody held the child any more, as far as this member knows. */
+        /** When this member first observed that the child had no holder. */
         private @Nullable Instant overAt;
 
         Stop(Pending call) {
             this.call = call;
         }
 
-        /** Names the start to undo, unless that is known already. */
+        /** Bind this stop to the record's start, unless it is already bound to one. */
         void means(@Nullable ChildRecord row) {
             if (this.startId == null && row != null) {
                 this.startId = row.startId();
@@ -118,7 +129,7 @@ final class StopRequests {
             return;
         }
         this.pending.put(call.request(), pending);
-        // children have this time to end when they are told to
+        // Extend the timeout by the longest grace period of the children.
         Duration longestGrace = Duration.ZERO;
         for (ChildKey key : call.keys()) {
             ChildRecord row = this.view.row(key);
@@ -135,12 +146,15 @@ final class StopRequests {
         this.member.later(call.timeout().plus(longestGrace), () -> expire(request));
     }
 
-    /** Children for which something is left to do. */
+    /** Return the children that have pending stops. */
     Set<ChildKey> keys() {
         return this.byKey.keySet();
     }
 
-    /** Goes on with the stops of a child; answers whether a call to the map was begun. */
+    /**
+     * Advance the stops of a child.
+     * @return whether a registry command was issued
+     */
     boolean settle(ChildKey key, @Nullable ChildRecord row) {
         List<Stop> stops = this.byKey.get(key);
         if (stops == null) {
@@ -160,8 +174,8 @@ final class StopRequests {
     }
 
     /**
-     * Names the start it undoes: until it is carried out, or repeated, the child may have
-     * been started anew.
+     * Create the removal command. It names the start that it undoes, if known, because
+     * the child may be started again before the command is executed or retried.
      */
     private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
         stop.means(row);
@@ -174,9 +188,8 @@ final class StopRequests {
     }
 
     /**
-     * A removal from before the quorum was lost, or while it was, is carried out once
-     * more: it was perhaps written to the map of a side that has lost its rows as it was
-     * merged.
+     * Repeat a removal that was executed before or during a loss of quorum. It may have
+     * been written on a side of a partition whose records were discarded in the merge.
      */
     private void doubt(Stop stop) {
         if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
@@ -187,8 +200,9 @@ final class StopRequests {
     }
 
     /**
-     * Whether a quorum has been heard since. Others could have taken the child over from
-     * this side of a split, and would not know that it was stopped.
+     * Return whether a quorum has confirmed this member's lease since the child ended.
+     * Without that confirmation, the other side of a partition could have taken over the
+     * child without knowing that it was stopped.
      */
     private boolean isConfirmed(ChildKey key, Stop stop) {
         if (!this.quorum.voting().isRequired()) {
@@ -206,22 +220,19 @@ final class StopRequests {
         return false;
     }
 
-    /** Goes on with stops that have waited for that. */
+    /** Continue the stops that were waiting for a lease confirmation. */
     void leaseRenewed() {
         this.member.work().soon(this.unconfirmed);
         this.unconfirmed.clear();
     }
 
-    /**
-     * Nobody holds a claim of the child that was removed; it may have been started anew
-     * since.
-     */
+    /** Return whether the removed child has no holder left, or has been started again. */
     private boolean isOver(Stop stop, @Nullable ChildRecord row) {
         return row == null || !Objects.equals(row.startId(), stop.startId)
                 || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isGone(claim.member()));
     }
 
-    /** It had been stopped before. */
+    /** Fail a stop because the child does not exist or was already stopped. */
     private void notFound(ChildKey key, Stop stop) {
         stop.call.errors.add(new ChildError.NotFound(key));
         close(key, stop);
@@ -232,16 +243,13 @@ final class StopRequests {
         close(key, stop);
     }
 
-    /**
-     * The map has carried out a command; if it was a removal, those who wait for it are
-     * told.
-     */
+    /** Advance the waiting stops if the executed command was a removal. */
     void answered(RegistryCommand command, @Nullable ChildRecord row) {
         switch (command) {
             case RegistryCommand.Remove remove -> answered(remove.key(), remove.now(), null, row);
             case RegistryCommand.Withdraw withdraw -> answered(withdraw.key(), withdraw.now(), withdraw.startId(), row);
             default -> {
-                // not ours
+                // Other commands do not affect stops.
             }
         }
     }
@@ -269,9 +277,9 @@ final class StopRequests {
     }
 
     /**
-     * The start that was to be undone is over. If that may be the work of this stop, it
-     * has done what it should; else this member knew too little, and the child is still
-     * to be stopped.
+     * Handle a child that has been started again since the start to undo. If an
+     * unconfirmed removal by this stop may have ended that start, the stop is complete.
+     * Otherwise the view was outdated, and the child must still be stopped.
      */
     private void startedAnew(ChildKey key, Stop stop) {
         if (stop.doubtful && stop.before.isEmpty()) {
@@ -286,7 +294,7 @@ final class StopRequests {
         }
     }
 
-    /** Nobody knows whether the map has carried out a command, perhaps a removal. */
+    /** Record that the outcome of a command is unknown, if it was a removal. */
     void unanswered(RegistryCommand command) {
         if (command instanceof RegistryCommand.Remove || command instanceof RegistryCommand.Withdraw) {
             this.byKey.getOrDefault(command.key(), List.of())
@@ -296,7 +304,7 @@ final class StopRequests {
         }
     }
 
-    /** The durable store did not take the removal: the child stays. */
+    /** Fail the stops whose removal the durable store has rejected. The child remains. */
     void refused(ChildKey key, String reason) {
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
             if (stop.holders == null) {

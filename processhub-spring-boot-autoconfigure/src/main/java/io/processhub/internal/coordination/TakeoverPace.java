@@ -7,14 +7,14 @@ import io.processhub.coordination.RecoverySettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nothing until the cluster has settled, then so many children in each second: what was
- * not made use of in a tenth of a second is lost, so that there is never a herd.
+ * A rate limiter that admits no takeovers until the cluster has settled, and then a fixed
+ * number per second. Unused permits expire after 100 ms, which prevents bursts.
  */
 final class TakeoverPace {
 
     private static final Duration SLICE = Duration.ofMillis(100);
 
-    /** How many times the cluster may begin to settle anew. */
+    /** The maximum total wait, as a multiple of the settling time. */
     private static final int PATIENCE = 4;
 
     private final RecoverySettings settings;
@@ -25,14 +25,14 @@ final class TakeoverPace {
 
     private Instant latest = Instant.MAX;
 
-    /** Up to when the children that were taken use up the rate. */
+    /** The time up to which permits have been consumed. */
     private Instant spent = Instant.MIN;
 
     TakeoverPace(RecoverySettings settings) {
         this.settings = settings;
     }
 
-    /** The cluster has so many members; with each one more it begins to settle anew. */
+    /** Record the cluster size. Each additional member restarts the settling time. */
     void meet(int members, Instant now) {
         if (this.opensAt == null) {
             this.latest = now.plus(this.settings.settle().multipliedBy(PATIENCE));
@@ -44,7 +44,7 @@ final class TakeoverPace {
         this.members = members;
     }
 
-    /** Takes one child if the pace allows it. */
+    /** Acquire a permit for one child, and return whether one was available. */
     boolean take(Instant now) {
         if (available(now) == 0) {
             return false;
@@ -53,7 +53,7 @@ final class TakeoverPace {
         return true;
     }
 
-    /** How many children may be taken now. */
+    /** Return how many children may be taken over now. */
     int available(Instant now) {
         if (this.opensAt == null || now.isBefore(this.opensAt)) {
             return 0;
@@ -70,7 +70,7 @@ final class TakeoverPace {
         return Duration.ofSeconds(1).dividedBy(this.settings.rate());
     }
 
-    /** When it is worth while to look again. */
+    /** Return when to check for permits again. */
     Instant next(Instant now) {
         Instant soon = now.plus(SLICE);
         return (this.opensAt != null && soon.isBefore(this.opensAt)) ? this.opensAt : soon;

@@ -21,51 +21,51 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Children of this member that belong elsewhere: those that wait for their move, those on
- * their way, and those that asked for time.
+ * Tracks the local children that belong on another member: those that are waiting to
+ * move, those that are moving, and those that have deferred their move.
  */
 public final class MoveQueue {
 
-    /** Longest time that children wait for parts of the maps, which move first. */
+    /** The maximum time for which moves wait for Hazelcast's partition migration. */
     public static final Duration REPARTITIONING_TIME = Duration.ofSeconds(5);
 
-    /** Children that a member gets before any of them runs there. */
+    /** How many children may move to a member before any of them is running there. */
     private static final int FIRST = 1;
 
-    /** How many more it gets for each that does. */
+    /** How many more children may move to a member for each that is running there. */
     private static final int GROWTH = 2;
 
     /**
-     * Those whose rows and states are kept together go together: it takes a few calls to
-     * the maps then, and not one for each.
+     * The waiting children, sorted by bucket. Children whose records and state are stored
+     * together then move together, which needs a few map calls instead of one per child.
      */
     private final SortedSet<ChildKey> waiting;
 
     private final Map<ChildKey, Move> moving = new LinkedHashMap<>();
 
-    /** Where children should go, as of the last look. */
+    /** The target of each child, as of its latest reconciliation. */
     private final Map<ChildKey, MemberId> targets = new HashMap<>();
 
-    /** When children that may not move yet asked for time first. */
+    /** When each child first deferred its move. */
     private final Map<ChildKey, Instant> deferredSince = new HashMap<>();
 
     private final Map<ChildKey, Instant> notBefore = new HashMap<>();
 
-    /** Children that have gone, and are waited for to run elsewhere. */
+    /** The children that have left and are not yet known to run on their target. */
     private final Map<ChildKey, Away> away = new HashMap<>();
 
-    /** How many children have arrived at each member since nothing was moved last. */
+    /** How many children have arrived at each member since the queue was last idle. */
     private final Map<MemberId, Integer> arrivals = new HashMap<>();
 
-    /** Members that were waited for in vain, and have started nothing since. */
+    /** The members that have missed a timeout and have not started a child since. */
     private final Set<MemberId> silent = new HashSet<>();
 
-    /** When no part of the maps is on its way any more. */
+    /** The time at which partition migration is considered finished. */
     private Instant calmAt = Instant.MIN;
 
     /**
-     * None yet.
-     * @param bucket where the row of a child is kept
+     * Create an empty queue.
+     * @param bucket returns the bucket in which a child's record is stored
      */
     public MoveQueue(ToIntFunction<ChildKey> bucket) {
         this.waiting = new TreeSet<>(Comparator.comparingInt(bucket).thenComparing(Comparator.naturalOrder()));
@@ -74,23 +74,26 @@ public final class MoveQueue {
     private record Away(MemberId target, Instant until) {
     }
 
-    /** How far a move has got. */
+    /** The progress of a move. */
     public enum Step {
 
-        /** The new owner builds the bean, if it has to; the child runs. */
+        /**
+         * The child is still running while the new owner creates the bean, if necessary.
+         */
         PREPARING,
 
-        /** The child was told to stop; the rest follows when it has. */
+        /** The child has been asked to stop. The move continues when it has ended. */
         LEAVING,
 
         /**
-         * The new owner has the claim, or gets it; the child runs until it does there.
+         * The claim is being, or has been, transferred. The old instance runs until the
+         * new one is up.
          */
         RETIRING
 
     }
 
-    /** One child on its way. */
+    /** The move of one child. */
     public static final class Move {
 
         private final @Nullable MemberId target;
@@ -99,7 +102,9 @@ public final class MoveQueue {
 
         private Instant since = Instant.MAX;
 
-        /** Can be heard before the map has answered: the new owner reads the map too. */
+        /**
+         * Can be set before the map has responded, because the target also reads the map.
+         */
         private boolean arrived;
 
         Move(@Nullable MemberId target) {
@@ -114,18 +119,21 @@ public final class MoveQueue {
             return this.step;
         }
 
-        /** The child was told to stop. */
+        /** Record that the child has been asked to stop. */
         public void leave(Instant now) {
             this.step = Step.LEAVING;
             this.since = now;
         }
 
-        /** Whether the child was told to stop before a time. */
+        /** Return whether the child was asked to stop at or before the given time. */
         public boolean isLeavingSince(Instant time) {
             return this.step == Step.LEAVING && !this.since.isAfter(time);
         }
 
-        /** Whether a claim is given away, or was, while the child runs on for a while. */
+        /**
+         * Return whether the child is still running although its claim is being, or has
+         * been, transferred.
+         */
         public boolean isRetiring(ChildRecord row, MemberId self) {
             return this.step == Step.RETIRING && !row.isRemoved()
                     && (row.claims().isEmpty() || row.claims()
@@ -134,17 +142,19 @@ public final class MoveQueue {
                         .anyMatch((member) -> member.equals(self) || member.equals(this.target)));
         }
 
-        /** Where the child is waited for once it has left; null if nowhere. */
+        /**
+         * Return the member on which the child is expected to arrive, or {@code null}.
+         */
         public @Nullable MemberId awaitedAt() {
             return (this.step == Step.LEAVING && !this.arrived) ? this.target : null;
         }
 
-        /** Whether the target has said that the child runs there. */
+        /** Return whether the target has reported that the child is running. */
         public boolean hasArrived() {
             return this.arrived;
         }
 
-        /** The child runs on while the new owner gets the claim. */
+        /** Keep the child running while its claim is transferred. */
         public void retire() {
             this.step = Step.RETIRING;
         }
@@ -152,8 +162,8 @@ public final class MoveQueue {
     }
 
     /**
-     * A child that runs here belongs elsewhere.
-     * @param target where it should go, null if nobody takes it
+     * Queue the move of a running child that belongs on another member.
+     * @param target the destination, or {@code null} if there is none
      */
     public void want(ChildKey key, @Nullable MemberId target, Instant now) {
         if (target == null) {
@@ -172,7 +182,7 @@ public final class MoveQueue {
         }
     }
 
-    /** The child has left, or stays after all. */
+    /** Stop tracking a child that has left or no longer needs to move. */
     public void end(ChildKey key) {
         cancel(key);
         this.targets.remove(key);
@@ -180,24 +190,27 @@ public final class MoveQueue {
         this.notBefore.remove(key);
     }
 
-    /** The child was given to a member; it counts as moving until it runs, or so long. */
+    /**
+     * Record that a child was transferred. It counts as moving until it runs on the
+     * target, or until the given time.
+     */
     public void gone(ChildKey key, MemberId target, Instant until) {
         this.away.put(key, new Away(target, until));
     }
 
-    /** A child that was given away runs. */
+    /** Count a child as arrived at its target. */
     public void arrived(ChildKey key) {
         Away gone = this.away.remove(key);
         Move move = this.moving.get(key);
         count(this.arrivals, (gone != null) ? gone.target() : (move != null) ? move.target() : null);
     }
 
-    /** A member did not do its part of a move in time. */
+    /** Record that a member did not complete its part of a move in time. */
     public void missed(MemberId member) {
         this.silent.add(member);
     }
 
-    /** A child has begun to run on a member. */
+    /** Record that a child has started on a member. */
     public void runsOn(MemberId member, ChildKey key) {
         this.silent.remove(member);
         arrived(key);
@@ -207,14 +220,14 @@ public final class MoveQueue {
         }
     }
 
-    /** Whether there is no use in waiting for a member. */
+    /** Return whether a member is unresponsive and not worth waiting for. */
     public boolean isSilent(MemberId member) {
         return this.silent.contains(member);
     }
 
     /**
-     * Children that were given away, and do not run yet. Those that are not waited for
-     * any more count as arrived, since the message that says so may have been lost.
+     * Return how many transferred children are not running yet. Children whose timeout
+     * has expired count as arrived, because the notification may have been lost.
      */
     public int away(Instant now) {
         Map<ChildKey, MemberId> late = new HashMap<>();
@@ -230,30 +243,30 @@ public final class MoveQueue {
         return this.away.size();
     }
 
-    /** This attempt is over. */
+    /** End the current attempt to move a child. */
     public void cancel(ChildKey key) {
         this.waiting.remove(key);
         this.moving.remove(key);
     }
 
-    /** This attempt is over; the next one follows later. */
+    /** End the current attempt, and allow no other before the given time. */
     public void retryAt(ChildKey key, Instant time) {
         cancel(key);
         this.notBefore.put(key, time);
     }
 
-    /** The child asked for time. */
+    /** Record that a child has deferred its move. */
     public void defer(ChildKey key, Instant now) {
         this.deferredSince.putIfAbsent(key, now);
     }
 
-    /** Whether a child that asks for time is given some more. */
+    /** Return whether a child may still defer its move. */
     public boolean mayAskForTime(ChildKey key, Instant now, Duration longest) {
         Instant since = this.deferredSince.get(key);
         return since == null || now.isBefore(since.plus(longest));
     }
 
-    /** Whether a member is to prepare a child. */
+    /** Return whether the given member is expected to prepare the child. */
     public boolean isPreparing(ChildKey key, MemberId member) {
         Move move = this.moving.get(key);
         return move != null && move.step() == Step.PREPARING && member.equals(move.target());
@@ -263,12 +276,12 @@ public final class MoveQueue {
         return this.moving.get(key);
     }
 
-    /** Children on their way. */
+    /** Return the children that are moving. */
     public Set<ChildKey> moving() {
         return this.moving.keySet();
     }
 
-    /** Those of them that fit a condition. */
+    /** Return the moving children that match a condition. */
     public Set<ChildKey> moving(BiPredicate<ChildKey, Move> condition) {
         Set<ChildKey> moving = new HashSet<>();
         this.moving.forEach((key, move) -> {
@@ -279,7 +292,7 @@ public final class MoveQueue {
         return moving;
     }
 
-    /** Parts of the maps have begun to move, or have ceased. */
+    /** Record that Hazelcast's partition migration has started or finished. */
     public void repartitioning(boolean on, Instant now) {
         this.calmAt = on ? now.plus(REPARTITIONING_TIME) : now;
     }
@@ -292,15 +305,16 @@ public final class MoveQueue {
         return this.waiting.size();
     }
 
-    /** The next children to move, wherever they go. */
+    /** Begin the next moves, regardless of their targets. */
     public List<ChildKey> begin(int count) {
         return begin(this.waiting.stream().limit(count).toList());
     }
 
     /**
-     * The next children to move. A member that has just come is slow, so it gets a few
-     * first, and more as they run there: what waits for its first steps runs nowhere.
-     * @param slow children on their way that keep no place from others
+     * Begin the next moves, ramping up for each target. A newly joined member is slow,
+     * and children that wait for it to warm up run nowhere. It therefore receives few
+     * children at first, and more as they start.
+     * @param slow the moving children that do not count toward the limit
      */
     public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
         if (this.waiting.isEmpty() && this.moving.isEmpty() && this.away.isEmpty()) {

@@ -1,21 +1,21 @@
 /**
- * <b>How do children move?</b> {@link ColdSwap} stops a child, then builds it on its new
- * owner; {@link HotSwap} builds it there first. {@code coordination.Migration} asks them,
- * and carries it out.
- *
+ * The migration strategies and the queue of moves. {@link io.processhub.migration.ColdSwap} stops a child and
+ * then creates it on its new owner, whereas {@link io.processhub.migration.HotSwap} creates it there first.
+ * {@code coordination.Migration} consults the strategy and executes the moves.
  * <p>
- * <b>How many go at a time</b> each member decides for its own children, in
- * {@code Migration.round}. Three limits meet there:
+ * Each member decides how many of its own children move at a time. Three limits apply:
  * <ol>
- * <li>{@link io.processhub.MigrationStrategy#admit}. With both of ours at most
- * {@code max-concurrent-moves} are on their way, and the next ones go when two thirds of
- * these have arrived ({@link Groups}). Children that are slow to stop do not count.</li>
- * <li>{@link MoveQueue#beginSlowly}: a target gets one child, and two more for each of
- * this member's that has arrived, or is not waited for any more.</li>
- * <li>None goes while partitions of Hazelcast's maps move, for five seconds at most.</li>
+ * <li>{@link io.processhub.MigrationStrategy#admit}: both built-in strategies allow at
+ * most {@code max-concurrent-moves}, and begin the next batch when two thirds of the
+ * moves have completed ({@link Groups}). Children that are slow to stop do not
+ * count.</li>
+ * <li>{@link MoveQueue#beginSlowly}: a target receives one child, and two more for each
+ * child from this member that has arrived or is no longer awaited.</li>
+ * <li>No move begins while Hazelcast migrates map partitions, for at most five
+ * seconds.</li>
  * </ol>
- * A member that leaves heeds {@code admitLeaving} only, by which ours let at least 256
- * go.
+ * A leaving member applies only {@code admitLeaving}, for which the built-in strategies
+ * allow at least 256 concurrent moves.
  */
 @NullMarked
 package io.processhub.internal.migration;

@@ -6,17 +6,24 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Digests of another member's view against those of this one, over time. News on its way
- * makes two views differ for a moment, in every bucket when much is going on; sending all
- * rows then would only add to it. So a bucket counts as different when neither side has
- * changed between two digests, or when it has differed many times in a row.
+ * Compares successive digests of another member's view with those of the local view.
+ * <p>
+ * Updates in flight make two views differ briefly, and under load they do so in every
+ * bucket. Sending all records at that point would only add to the load. A bucket
+ * therefore counts as different only if neither side has changed between two digests, or
+ * if it has differed several times in a row.
  */
 final class Comparison {
 
-    /** Digests in a row after which a bucket counts even though it keeps changing. */
+    /**
+     * The number of consecutive mismatches after which a changing bucket counts as
+     * different.
+     */
     private static final int PATIENCE = 4;
 
-    /** Sooner, another digest says nothing new: what was sent is on its way. */
+    /**
+     * The minimum time between comparisons, during which sent records may be in flight.
+     */
     private final Duration pause;
 
     private Instant notedAt = Instant.MIN;
@@ -31,9 +38,7 @@ final class Comparison {
         this.pause = pause;
     }
 
-    /**
-     * Takes note of two digests; answers the buckets whose rows should be exchanged.
-     */
+    /** Record two digests and return the buckets whose records should be exchanged. */
     BitSet different(List<Long> theirs, List<Long> ours, Instant now) {
         if (now.isBefore(this.notedAt.plus(this.pause))) {
             return new BitSet();

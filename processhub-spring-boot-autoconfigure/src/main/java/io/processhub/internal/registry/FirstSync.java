@@ -17,12 +17,12 @@ import io.processhub.internal.protocol.Outbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a member that has just come all rows at once: it asks the eldest member that has
- * them. Comparisons, which find what was missed, take a second or more.
+ * Fetches a full copy of the registry for a joining member from the oldest member that
+ * has one. This is faster than digest comparison, which takes a second or more.
  */
 public final class FirstSync {
 
-    /** How many retry delays the next rows may take to come. */
+    /** How long to wait for the next batch of records, in retry delays. */
     private static final int PATIENCE = 3;
 
     private final LocalMember member;
@@ -33,10 +33,10 @@ public final class FirstSync {
 
     private final Duration retryDelay;
 
-    /** Members that have said that they have all rows. */
+    /** The members that have reported a complete view. */
     private final Set<MemberId> informed = new HashSet<>();
 
-    /** Those of them that were asked, each once before one is asked again. */
+    /** The members that have been queried. Each is tried once before any is retried. */
     private final Set<MemberId> tried = new HashSet<>();
 
     private @Nullable MemberId asked;
@@ -53,16 +53,16 @@ public final class FirstSync {
     }
 
     /**
-     * Whether this member has been given all rows, or nobody had any. May be asked from
-     * any thread.
+     * Return whether this member has received all records, or no member had any. May be
+     * called from any thread.
      */
     public boolean isOver() {
         return this.over;
     }
 
     /**
-     * After a merge the others may have rows although there are none here. If there are
-     * some, both sides have news for each other, which comparisons find.
+     * Repeat the initial synchronization after a cluster merge if the view is empty.
+     * Otherwise both sides have updates for each other, which digest comparison finds.
      */
     public void merged() {
         if (this.view.size() == 0) {
@@ -80,8 +80,9 @@ public final class FirstSync {
     }
 
     /**
-     * Asks, if it is time to. Whoever did not answer may be busy, or the answer was lost:
-     * it is asked again after the others, while the last node that came is new.
+     * Request the records if a request is due. A member that did not respond may be busy,
+     * or its response may have been lost. It is retried after the other members, as long
+     * as the latest node has joined only recently.
      */
     public void look() {
         boolean meeting = !this.member.directory().isAcquainted() && isFresh(this.retryDelay);
@@ -97,7 +98,7 @@ public final class FirstSync {
                 && sources.stream().allMatch((member) -> this.tried.contains(member.id()))) {
             this.tried.clear();
         }
-        // a node that keeps silent for long has no member
+        // A node that stays silent for long is assumed to run no member.
         sources.stream()
             .filter((member) -> !this.tried.contains(member.id()))
             .findFirst()
@@ -105,7 +106,7 @@ public final class FirstSync {
                     () -> this.over = this.member.directory().isAcquainted() || !isFresh(MembershipView.SILENCE));
     }
 
-    /** Whether the last node has joined less than so long ago. */
+    /** Return whether the latest node joined less than the given time ago. */
     private boolean isFresh(Duration time) {
         return this.member.now().isBefore(this.member.directory().lastArrival().plus(time));
     }
@@ -123,14 +124,14 @@ public final class FirstSync {
                 new Message.SyncRequest(this.member.directory().self().node(), this.view.digest()));
     }
 
-    /** Rows have come, and more may. */
+    /** Extend the timeout, because more records may follow. */
     public void goesOn() {
         this.askAgainAt = this.member.now().plus(this.retryDelay.multipliedBy(PATIENCE));
     }
 
     /**
-     * Sends the rows of all buckets that differ, unless the strategy forbids it. Who has
-     * just come itself leaves that to others.
+     * Send the records of all buckets that differ, unless the strategy disables this. A
+     * member that is still synchronizing ignores the request.
      */
     public void receive(Message.SyncRequest request) {
         if (!this.over) {
@@ -149,7 +150,7 @@ public final class FirstSync {
         this.member.send(request.replyTo(), new Message.SyncEnd());
     }
 
-    /** The rows came before this. */
+    /** Complete the synchronization. All records were sent before the end marker. */
     public void end() {
         this.over = true;
     }

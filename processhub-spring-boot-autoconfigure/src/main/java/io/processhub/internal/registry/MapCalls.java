@@ -18,8 +18,8 @@ import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to the registry map: at most one for a child at a time, those of one round in one
- * batch.
+ * Sends commands to the registry map. The commands of a round are batched, and at most
+ * one command per child is in flight.
  */
 public final class MapCalls {
 
@@ -38,8 +38,8 @@ public final class MapCalls {
     private final Map<Long, List<RegistryCommand>> open = new HashMap<>();
 
     /**
-     * Children whose claims this member has taken itself, until it starts them, and the
-     * epochs of these claims; others are given to it.
+     * The epochs of the claims that this member took itself, as opposed to receiving them
+     * in a transfer. An entry is removed when its child starts.
      */
     private final Map<ChildKey, Long> taken = new HashMap<>();
 
@@ -59,14 +59,15 @@ public final class MapCalls {
     }
 
     /**
-     * Whether this member has taken a claim itself; asked once, as it starts the child.
+     * Return whether this member took a claim itself. This consumes the entry, and is
+     * called once when the child starts.
      */
     public boolean hasTaken(ChildKey key, long epoch) {
         Long taken = this.taken.remove(key);
         return taken != null && taken == epoch;
     }
 
-    /** Somebody else has the child. */
+    /** Discard the entry for a child that this member does not hold. */
     public void forgetTaken(ChildKey key) {
         this.taken.remove(key);
     }
@@ -75,13 +76,15 @@ public final class MapCalls {
         return this.busy.isEmpty();
     }
 
-    /** Adds a command to the batch of this round; the child must not be busy. */
+    /**
+     * Add a command to this round's batch. The child must not be {@link #isBusy busy}.
+     */
     public void add(RegistryCommand command) {
         this.busy.add(command.key());
         this.next.put(command.key(), command);
     }
 
-    /** Sends the batch of this round. */
+    /** Send this round's batch. */
     public void flush() {
         for (List<RegistryCommand> chunk : Outbox.chunks(List.copyOf(this.next.values()))) {
             this.open.put(++this.count, List.copyOf(chunk));
@@ -92,8 +95,8 @@ public final class MapCalls {
     }
 
     /**
-     * The commands of a call that has ended, one way or the other; their children are
-     * free again.
+     * Finish a call, whether it succeeded or failed, and return its commands. Their
+     * children can then accept new commands.
      */
     public List<RegistryCommand> ended(long call) {
         List<RegistryCommand> commands = this.open.remove(call);
@@ -108,8 +111,8 @@ public final class MapCalls {
     }
 
     /**
-     * Takes in what the map answered to a command. A row that the map has lost, but the
-     * view has not, is restored.
+     * Apply the map's response to the view. If the map has lost a record that the view
+     * still has, the record is restored.
      */
     public void learn(RegistryCommand command, @Nullable ChildRecord row) {
         ChildRecord known = this.view.row(command.key());
@@ -133,20 +136,20 @@ public final class MapCalls {
         }
     }
 
-    /** Brings the map up to a row of the view. */
+    /** Restore a record from the view to the map. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void restore(ChildRecord row) {
         if (!isBusy(row.key()) && !this.quorum.quorums().isMissing()) {
             long unseen = Math.max(row.epoch() + RegistryCommand.UNSEEN, this.member.freshEpoch());
-            // where voters remember what they granted, no epoch is granted unseen
+            // The voters remember their grants, so under a quorum no epoch goes unseen.
             add(new RegistryCommand.Restore(row, this.quorum.voting().isRequired() ? row.epoch() : unseen));
             this.restored++;
         }
     }
 
     /**
-     * Rows that the map had lost, or an older one of, and was sent. May be asked from any
-     * thread.
+     * Return how many records were sent to the map because it had lost them or had an
+     * older version. May be called from any thread.
      */
     long restored() {
         return this.restored;

@@ -16,7 +16,7 @@ import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.quorum.Voting;
 
-/** Keeps the directory: members introduce themselves to each other, and say goodbye. */
+/** Maintains the {@link MembershipView} by exchanging hello and goodbye messages. */
 public final class MembershipHandshake {
 
     private final LocalMember member;
@@ -31,12 +31,12 @@ public final class MembershipHandshake {
 
     private final Runnable changed;
 
-    /** Members of which the other parts have heard. */
+    /** The member list of which the other components were last notified. */
     private List<Member> told;
 
     /**
-     * Introductions of this member.
-     * @param changed called after members have come, gone or changed
+     * Create an instance.
+     * @param changed called after members have joined, left or changed
      */
     public MembershipHandshake(LocalMember member, Voting voting, Registry registry, Duration helloInterval,
             Duration retryDelay, Runnable changed) {
@@ -60,8 +60,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Tries again and again with nodes that keep silent; a node without the hub never
-     * answers, and that is fine.
+     * Resend the hello to nodes that have not responded. A node that does not run the hub
+     * never responds, which is not an error.
      */
     private void nudge() {
         this.member.later(this.retryDelay, this::nudge);
@@ -94,8 +94,9 @@ public final class MembershipHandshake {
     }
 
     /**
-     * What follows from it is left to {@link #tellChanges}, since many may come at a
-     * time; but nobody goes before others have heard of them.
+     * Register a member. Notifications are deferred to {@link #tellChanges} because many
+     * members may join at once, but a join is always published before the same member's
+     * departure.
      */
     public void receive(Message.Hello hello) {
         if (!this.member.directory().introduce(hello.member(), this.member.now())) {
@@ -113,7 +114,7 @@ public final class MembershipHandshake {
         Member.Application own = this.member.directory().self().application();
         Member.Application theirs = hello.member().application();
         if (theirs.isSameAs(own) && theirs.since() < own.since()) {
-            // the others hear of it when this member takes children
+            // The other members receive this change when this member accepts children.
             this.member.directory().change((self) -> self.withApplication(own.since(theirs.since())));
         }
     }
@@ -123,8 +124,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * The eldest decides who votes; the goodbye of a member may not have reached it, and
-     * that member is gone.
+     * Remove a member that has left. The goodbye is forwarded to the oldest member, which
+     * manages the voter set and may have missed it, because the sender cannot resend it.
      */
     public void receive(Message.Goodbye goodbye) {
         tellChanges();
@@ -140,8 +141,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * This member takes no more children, or takes them from now on, in a place that it
-     * has among the others.
+     * Cordon or uncordon this member. A member that begins to accept children is assigned
+     * its place among the other members (see {@link Succession}).
      */
     public void cordon(boolean on) {
         List<Member> members = this.member.directory().members();
@@ -149,7 +150,9 @@ public final class MembershipHandshake {
                 : self.withStatus(Member.Status.UP).withPlace(Succession.firstPlaceOf(self, members)));
     }
 
-    /** Somebody whom this member is to succeed may leave. */
+    /**
+     * Update this member's place, because a member that it should succeed may be leaving.
+     */
     private void keepPlace() {
         Member self = this.member.directory().self();
         String place = Succession.placeOf(self, this.member.directory().members());
@@ -159,19 +162,21 @@ public final class MembershipHandshake {
         }
     }
 
-    /** This member leaves, or takes another share of the children. */
+    /**
+     * Change this member's description, such as its status or weight, and broadcast it.
+     */
     public void change(UnaryOperator<Member> change) {
         this.member.directory().change(change);
         greet();
         tellChanges();
     }
 
-    /** Tells all others at once what has changed of this member. */
+    /** Send this member's current description to all other nodes immediately. */
     public void greet() {
         this.member.directory().otherNodes().forEach((node) -> hello(node, true));
     }
 
-    /** Wherever the sources of children are asked, that is to happen soon. */
+    /** Ask all members to refresh the child sources that they poll. */
     public void refresh() {
         this.member.directory().others().forEach((other) -> this.member.send(other.node(), new Message.Refresh()));
         tell(new ProcessHubEvent.RefreshWanted());
@@ -183,7 +188,9 @@ public final class MembershipHandshake {
             .forEach((node) -> this.member.send(node, new Message.Goodbye(this.member.self())));
     }
 
-    /** Acts on what has changed since the last time. */
+    /**
+     * Publish the membership changes since the last call and notify the other components.
+     */
     public void tellChanges() {
         List<Member> before = this.told;
         if (!before.equals(this.member.directory().members())) {

@@ -13,16 +13,16 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.LocalMember;
 
 /**
- * Has the log say which children have come to this member, from where and why, and which
- * that were stopped here run here again: one line for all that come together. Whoever
- * they have left may not be there to tell it.
+ * Logs which children have moved to this member, from where and why, and which stopped
+ * children are running here again. Children that arrive together share one line. The
+ * receiving member writes the log, because the previous holder may be down.
  */
 final class MigrationLogger {
 
-    /** When no more come for this time, the line is written. */
+    /** The time without further arrivals after which the line is logged. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
-    /** Longest time until then, for children that come one by one. */
+    /** The maximum delay of the line while children keep arriving. */
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
     private static final int MOST_NAMED = 20;
@@ -43,11 +43,11 @@ final class MigrationLogger {
 
         private String text(MemberId to) {
             if (this.from.equals(to)) {
-                return "children run again on " + to;
+                return "Children are running again on " + to;
             }
-            return "children moved from " + this.from + switch (this.reason) {
-                case TAKEOVER -> ", which is gone,";
-                case DRAIN -> ", which leaves,";
+            return "Children moved from " + this.from + switch (this.reason) {
+                case TAKEOVER -> " (lost)";
+                case DRAIN -> " (leaving)";
                 case PLAN -> "";
             } + " to " + to;
         }
@@ -73,7 +73,7 @@ final class MigrationLogger {
         add(new Origin(move.from(), move.reason()), move.key());
     }
 
-    /** A child that was stopped here runs here again. */
+    /** Record that a child that was stopped on this member is running here again. */
     void again(ChildKey key) {
         add(new Origin(this.member.self(), ProcessHubEvent.MoveReason.PLAN), key);
     }

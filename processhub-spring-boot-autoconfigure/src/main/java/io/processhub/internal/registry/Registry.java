@@ -14,8 +14,8 @@ import io.processhub.internal.protocol.StrategyGuard;
 import io.processhub.internal.quorum.QuorumProtocol;
 
 /**
- * What this member knows of the registry, how it changes it, and how it keeps up with the
- * others.
+ * Groups the components that hold this member's view of the registry, change the registry
+ * map, and synchronize the view with other members.
  */
 public final class Registry {
 
@@ -36,11 +36,11 @@ public final class Registry {
     private final UpdateRequests updateRequests;
 
     /**
-     * What a member knows that has just come.
-     * @param view written here only
-     * @param wanted kinds of events that someone wants to hear of
-     * @param synchronization how changes reach the others
-     * @param tombstoneRetention how long stopped children are remembered
+     * Create the registry components of a newly started member.
+     * @param view the local view, written only by these components
+     * @param wanted tests whether an event type has a subscriber
+     * @param synchronization the strategy that propagates changes to other members
+     * @param tombstoneRetention how long the records of stopped children are retained
      */
     public Registry(LocalMember member, QuorumProtocol quorum, RegistryView view,
             Predicate<Class<? extends ProcessHubEvent>> wanted, SynchronizationStrategy synchronization,
@@ -59,14 +59,14 @@ public final class Registry {
     }
 
     /**
-     * Takes a row into the view if it is newer, and has a look at its child; answers
-     * whether it was newer.
+     * Apply a record to the view if it is newer, and queue its child for reconciliation.
+     * @return whether the record was newer
      */
     public boolean learn(ChildRecord row) {
         return this.updates.learn(row);
     }
 
-    /** Has the log say that a child that was stopped here runs here again. */
+    /** Log that a child that was stopped on this member is running here again. */
     public void runsAgain(ChildKey key) {
         this.updates.notes().again(key);
     }
@@ -76,42 +76,35 @@ public final class Registry {
         this.synchronizer.learn(rows.rows());
     }
 
-    /** What was new to this member is passed on. */
+    /** Apply gossiped records, and forward those that were new to this member. */
     public void receive(Message.Rumours rumours) {
         this.publisher.passOn(this.synchronizer.learn(rumours.rows()));
     }
 
-    /** This member's copy of all rows. */
     public RegistryView view() {
         return this.view;
     }
 
-    /** Changes the registry. */
     public MapCalls calls() {
         return this.calls;
     }
 
-    /** Changes of specs that the application has asked for. */
     public UpdateRequests updateRequests() {
         return this.updateRequests;
     }
 
-    /** Says when stopped children may be forgotten. */
     public Retention retention() {
         return this.retention;
     }
 
-    /** Gives newcomers all rows. */
     public FirstSync firstSync() {
         return this.firstSync;
     }
 
-    /** Finds what was missed. */
     public Synchronizer synchronizer() {
         return this.synchronizer;
     }
 
-    /** Tells the others what has changed. */
     public RegistryBroadcaster publisher() {
         return this.publisher;
     }

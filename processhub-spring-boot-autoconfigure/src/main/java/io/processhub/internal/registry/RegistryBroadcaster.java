@@ -17,8 +17,8 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 
 /**
- * Brings rows that this member has written to the others, as the synchronization strategy
- * says: to all of them, or to some who pass them on.
+ * Propagates the records that this member has written, as the synchronization strategy
+ * specifies: either to all members, or to a few that forward them by gossip.
  */
 public final class RegistryBroadcaster {
 
@@ -36,7 +36,9 @@ public final class RegistryBroadcaster {
         this.rumours = new Rumours(strategy, view, member.self().value().hashCode());
     }
 
-    /** What goes at once. */
+    /**
+     * Return the messages to send immediately, and schedule any further gossip rounds.
+     */
     public List<Effect> publish(List<ChildRecord> rows) {
         List<Member> others = this.member.directory().others();
         List<Member> recipients = this.rumours.recipients(others);
@@ -60,7 +62,8 @@ public final class RegistryBroadcaster {
     }
 
     /**
-     * Whoever has a claim is to act on its row: a move must not wait for a rumour.
+     * Send each record directly to its holders. They must act on it, and a move must not
+     * wait for gossip rounds.
      */
     private static List<Effect> toHolders(List<Member> others, List<Member> recipients, List<ChildRecord> rows) {
         Set<MemberId> told = recipients.stream().map(Member::id).collect(Collectors.toSet());
@@ -80,7 +83,7 @@ public final class RegistryBroadcaster {
         return sends;
     }
 
-    /** Others have told this member something new. */
+    /** Schedule gossip rounds for new records that were received from other members. */
     public void passOn(List<ChildRecord> news) {
         if (!news.isEmpty()) {
             keep(news, this.strategy.rounds(this.member.directory().members().size()));

@@ -14,21 +14,20 @@ import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes rows into this member's view, and tells the application what they change, as far
- * as someone wants to hear of it.
+ * Applies records to this member's view and publishes the resulting events.
  *
- * @param member which member
- * @param view written here only
- * @param wanted kinds of events that someone wants to hear of
- * @param notes says in the log what has come here
- * @param lastActive of children without an active claim, the last row that had one
+ * @param member the local member
+ * @param view the local view
+ * @param wanted tests whether an event type has a subscriber
+ * @param notes logs the children that move to this member
+ * @param lastActive for each child without an active claim, the last record that had one
  */
 record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
         MigrationLogger notes, Map<ChildKey, ChildRecord> lastActive) {
 
     /**
-     * Takes a row into the view if it is newer, and has a look at its child; answers
-     * whether it was newer.
+     * Apply a record to the view if it is newer, and queue its child for reconciliation.
+     * @return whether the record was newer
      */
     boolean learn(ChildRecord row) {
         ChildRecord old = this.view.row(row.key());
@@ -40,7 +39,7 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
         return newer;
     }
 
-    /** Tells that claims are about to change, if someone wants to hear of it. */
+    /** Publish that claims are about to change, if that event has a subscriber. */
     void announce(List<RegistryCommand> commands) {
         if (!this.wanted.test(ProcessHubEvent.ClaimsChanging.class)) {
             return;
@@ -70,8 +69,9 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
     }
 
     /**
-     * The row that a child has moved from. The active claim may be freed before anybody
-     * has the next, and the row in between does not say whose it was.
+     * Return the record that shows where a child has moved from. The active claim may be
+     * freed before the next one is taken, and the intermediate record does not name the
+     * previous holder.
      */
     private ChildRecord origin(ChildRecord old, ChildRecord row) {
         if (row.active().isEmpty() && !row.isRemoved()) {
@@ -85,8 +85,8 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
     }
 
     /**
-     * A takeover is seen by the row, as the answer of the map that has carried it out may
-     * be lost with the member that was to give it.
+     * Publish the moves between two records. Takeovers are derived from the records,
+     * because the map's response may be lost with the member that should have sent it.
      */
     private void tellMoves(ChildRecord old, ChildRecord row) {
         boolean wanted = this.wanted.test(ProcessHubEvent.ChildMoved.class);

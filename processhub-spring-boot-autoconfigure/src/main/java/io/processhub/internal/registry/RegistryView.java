@@ -26,8 +26,8 @@ import io.processhub.distribution.TextHash;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's full copy of the registry, with an index of tags and metadata. One thread
- * writes: the owner of the hub's state. Any thread reads, and sees each row whole.
+ * A member's full copy of the registry, indexed by tags and metadata. Only the hub's
+ * event loop writes to it. Any thread may read, and always sees complete records.
  */
 public final class RegistryView implements Hub.Registry {
 
@@ -45,7 +45,10 @@ public final class RegistryView implements Hub.Registry {
 
     private volatile int live;
 
-    /** The row of a child, a tombstone too; null if there is none. */
+    /**
+     * Return a child's record, which may be a tombstone, or {@code null} if there is
+     * none.
+     */
     public @Nullable ChildRecord row(ChildKey key) {
         return this.rows.get(key);
     }
@@ -55,7 +58,7 @@ public final class RegistryView implements Hub.Registry {
         this.rows.values().forEach(consumer);
     }
 
-    /** Takes a row if it is newer than the one at hand; answers whether it was. */
+    /** Store a record if it is newer than the current one, and return whether it was. */
     public boolean apply(ChildRecord newer) {
         ChildRecord old = this.rows.get(newer.key());
         if (old != null && !newer.isNewerThan(old)) {
@@ -67,25 +70,27 @@ public final class RegistryView implements Hub.Registry {
         return true;
     }
 
-    /** How many children it remembers that were stopped. */
+    /** Return the number of retained records of stopped children. */
     int tombstones() {
         return this.rows.size() - this.live;
     }
 
-    /** Forgets a tombstone. */
+    /** Evict a tombstone. */
     void forget(ChildKey key) {
         this.rows.remove(key);
     }
 
     /**
-     * One number for each bucket of keys, which differs when its rows differ; but for
-     * tombstones without claims.
+     * Return a hash of the records in each bucket. Tombstones without claims are
+     * excluded.
      */
     public List<Long> digest() {
         return Arrays.stream(this.digest).boxed().toList();
     }
 
-    /** One number for some rows, whatever their order, as {@link #digest()} has them. */
+    /**
+     * Return an order-independent hash of the records, computed as in {@link #digest()}.
+     */
     public static long digest(Iterable<ChildRecord> rows) {
         long digest = 0;
         for (ChildRecord row : rows) {
@@ -94,7 +99,7 @@ public final class RegistryView implements Hub.Registry {
         return digest;
     }
 
-    /** The rows of some buckets, in no order. */
+    /** Return the records of the given buckets, in no particular order. */
     List<ChildRecord> rows(BitSet buckets) {
         List<ChildRecord> rows = new ArrayList<>();
         if (!buckets.isEmpty()) {
@@ -135,17 +140,17 @@ public final class RegistryView implements Hub.Registry {
     }
 
     /**
-     * Number of the bucket into which a key falls, below {@value #BUCKETS}. The registry
-     * map keeps together what falls into neighbouring ones.
+     * Return the index of a key's bucket, which is less than {@value #BUCKETS}. The
+     * registry map stores the records of adjacent buckets together.
      */
     public static int bucket(ChildKey key) {
         return (key.value().hashCode() * 0x9E3779B9) >>> 24;
     }
 
     /**
-     * Hash of what distinguishes one state of a row from another. Names like Aa and BB
-     * have the same {@link String#hashCode()}, and rows that were written together differ
-     * in nothing else.
+     * Return a hash of the fields that distinguish the versions of a record. The key is
+     * not hashed with {@link String#hashCode()}, because keys such as "Aa" and "BB"
+     * collide, and records that were written together differ in nothing else.
      */
     private static long fingerprint(@Nullable ChildRecord row) {
         if (row == null || row.isSettled()) {
@@ -193,7 +198,7 @@ public final class RegistryView implements Hub.Registry {
                 Integer.MAX_VALUE);
     }
 
-    /** The first rows by name; a page of many rows needs no order among all of them. */
+    /** Return the first records in key order, without sorting all of them. */
     private static List<ChildRecord> sorted(Stream<ChildRecord> rows, int limit) {
         PriorityQueue<ChildRecord> first = new PriorityQueue<>(BY_KEY.reversed());
         rows.filter((row) -> !row.isRemoved() && limit > 0).forEach((row) -> {

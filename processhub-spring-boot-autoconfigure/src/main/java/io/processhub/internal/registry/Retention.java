@@ -10,16 +10,18 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 
 /**
- * Says which stopped children may be forgotten. They are remembered for longer while
- * somebody is missed: who was cut off, or paused, still knows them as running, and would
- * bring them back to life.
+ * Determines when tombstones expire. They are retained longer while a member is missing,
+ * because a partitioned or paused member still considers the stopped children to be
+ * running and would revive them.
  */
 public final class Retention {
 
-    /** Times the usual time: a day, and not ten minutes. */
+    /** The factor of the extended retention, which turns ten minutes into a day. */
     private static final int LONGER = 144;
 
-    /** Some 60 MB of them; with more, the usual time has to do. */
+    /**
+     * The number of tombstones (about 60 MB) above which the retention is not extended.
+     */
     private static final int MOST = 100_000;
 
     private final LocalMember member;
@@ -28,14 +30,16 @@ public final class Retention {
 
     private final Duration usual;
 
-    /** Others that miss a member, which this one may never have met. */
+    /**
+     * The members that report a missing member, which this member may never have seen.
+     */
     private final Set<MemberId> missing = new HashSet<>();
 
     private boolean longer;
 
     /**
-     * Retention of a member that misses nobody.
-     * @param usual how long stopped children are remembered if nobody is missed
+     * Create an instance.
+     * @param usual how long tombstones are retained while no member is missing
      */
     Retention(LocalMember member, RegistryView view, Duration usual) {
         this.member = member;
@@ -43,7 +47,7 @@ public final class Retention {
         this.usual = usual;
     }
 
-    /** Takes note of whether another member misses one. */
+    /** Record whether the sender reports a missing member. */
     public void heard(Message.Hello hello) {
         if (hello.missesMember()) {
             this.missing.add(hello.member().id());
@@ -53,21 +57,21 @@ public final class Retention {
         }
     }
 
-    /** Whether this member has lost one that may come back. */
+    /** Return whether this member has lost contact with a member that may return. */
     public boolean missesMember() {
         return this.member.directory().missesMember(this.member.now().minus(this.usual.multipliedBy(LONGER)));
     }
 
-    /** Finds out who is missed. To be called now and then, and when members change. */
+    /** Re-evaluate the retention. Called periodically and on membership changes. */
     void look() {
         this.missing.removeIf((id) -> !this.member.directory().isHere(id));
-        // who has come back a moment ago may not have heard of everything yet
+        // A member that has just returned may not have received all updates yet.
         boolean missed = this.member.now().isBefore(this.member.directory().lastArrival().plus(this.usual))
                 || missesMember() || !this.missing.isEmpty();
         this.longer = missed && this.view.tombstones() <= MOST;
     }
 
-    /** Children that were stopped before this may be forgotten. */
+    /** Return the stop time before which tombstones may be purged. */
     Instant expiredBefore() {
         return this.member.now().minus(this.longer ? this.usual.multipliedBy(LONGER) : this.usual);
     }

@@ -13,16 +13,13 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.MembershipView;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads from two rows of a child, one after the other, from whom to whom its replicas
- * have gone.
- */
+/** Derives the moves of a child's replicas from two successive versions of its record. */
 record RowChange(ChildRecord before, ChildRecord after, MembershipView directory) {
 
     /**
-     * A claim that is gone and a new one make a move, in the order in which they were
-     * granted; a claim that is gone for a replica that stood by makes another one, if
-     * that is active now.
+     * Return the moves. Removed and added claims are paired in the order in which they
+     * were granted. The promotion of a standby counts as a move from the previously
+     * active replica.
      */
     List<ChildMoved> moves() {
         if (this.after.isRemoved() || this.before.isRemoved() || this.before.claims().equals(this.after.claims())
@@ -43,7 +40,7 @@ record RowChange(ChildRecord before, ChildRecord after, MembershipView directory
         return moves;
     }
 
-    /** Claims of members that have none in another row. */
+    /** Return the claims whose holders have no claim in the other record. */
     private static List<Claim> missing(ChildRecord row, ChildRecord other) {
         List<Claim> missing = new ArrayList<>(row.claims());
         missing.removeIf((claim) -> other.claimOf(claim.member()) != null);

@@ -14,8 +14,8 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 
 /**
- * What was new to this member a short time ago: it passes it on, round by round, as its
- * view shows it then.
+ * The records that this member has recently learned and is still spreading by gossip.
+ * Each round sends the version that is in the view at that time.
  */
 public final class Rumours {
 
@@ -30,9 +30,9 @@ public final class Rumours {
     private long choices;
 
     /**
-     * No rumours yet.
-     * @param view where their rows stand
-     * @param seed makes members choose differently; another one on each member
+     * Create an empty instance.
+     * @param view the view from which the records are read
+     * @param seed the seed for choosing recipients, which must differ between members
      */
     Rumours(SynchronizationCalls strategies, RegistryView view, long seed) {
         this.strategies = strategies;
@@ -44,14 +44,14 @@ public final class Rumours {
         return this.roundsLeft.isEmpty();
     }
 
-    /** Passes on a child's row in so many rounds from now on, none if 0. */
+    /** Gossip a child's record in the given number of further rounds, which may be 0. */
     void add(ChildKey key, int rounds) {
         if (rounds > 0) {
             this.roundsLeft.put(key, rounds);
         }
     }
 
-    /** The next choice of members to tell: SplitMix64. */
+    /** Choose the next recipients, deriving the strategy's seed with SplitMix64. */
     List<Member> recipients(List<Member> others) {
         long z = this.seed + ++this.choices * 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -59,7 +59,7 @@ public final class Rumours {
         return this.strategies.recipients(others, z ^ (z >>> 31));
     }
 
-    /** Plays a round: all rumours go to the same members. */
+    /** Run one gossip round, in which all records go to the same members. */
     List<Effect> round(List<Member> others) {
         List<ChildRecord> rows = this.roundsLeft.keySet()
             .stream()
@@ -71,7 +71,7 @@ public final class Rumours {
         return rows.isEmpty() ? List.of() : to(recipients(others), rows);
     }
 
-    /** Tells some members some rows. */
+    /** Return the effects that send the records to the members. */
     static List<Effect> to(List<Member> members, List<ChildRecord> rows) {
         List<Effect> sends = new ArrayList<>();
         for (List<ChildRecord> chunk : Outbox.chunks(rows)) {

@@ -13,12 +13,14 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 
-/** How busy each member is, as they tell each other. */
+/** Tracks and exchanges the load that each member reports. */
 public final class Scoreboard {
 
     private final LocalMember member;
 
-    /** How busy members were, when they said so last. Replaced as a whole. */
+    /**
+     * The latest load of each member. The map is immutable and replaced on each update.
+     */
     private volatile Map<MemberId, Double> loads = Map.of();
 
     private Set<MemberId> told = Set.of();
@@ -27,12 +29,15 @@ public final class Scoreboard {
         this.member = member;
     }
 
-    /** How busy a member said it was, 0 if it has not. May be asked from any thread. */
+    /**
+     * Return the load that a member last reported, or 0 if it has reported none. May be
+     * called from any thread.
+     */
     public double load(MemberId member) {
         return this.loads.getOrDefault(member, 0.0);
     }
 
-    /** Tells the others how busy this member is. */
+    /** Broadcast this member's load. */
     public void publish(double load) {
         note(this.member.self(), load);
         Message message = new Message.Load(this.member.self(), load);
@@ -40,7 +45,7 @@ public final class Scoreboard {
         this.member.tell(new ProcessHubEvent.ScoreboardUpdated(this.loads));
     }
 
-    /** Tells those who have come since how busy this member is. */
+    /** Send this member's load to the members that have joined since the last call. */
     public void membersChanged() {
         Double load = this.loads.get(this.member.self());
         List<Member> others = this.member.directory().others();
@@ -59,7 +64,7 @@ public final class Scoreboard {
         }
     }
 
-    /** Those who have left are forgotten. */
+    /** Record a member's load, and evict the entries of members that have left. */
     private void note(MemberId member, double load) {
         Map<MemberId, Double> loads = new TreeMap<>(this.loads);
         loads.keySet().removeIf((other) -> !this.member.directory().isHere(other));

@@ -8,42 +8,46 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.protocol.StrategyGuard;
 
 /**
- * Asks the synchronization strategy, which may be the application's own.
+ * Calls the synchronization strategy, which may be application code, and falls back to
+ * defaults if it fails.
  *
- * @param strategy how changes reach the other members
- * @param guard reports what it throws
- * @param retryDelay time to wait where it does not know
+ * @param strategy the strategy that propagates changes to other members
+ * @param guard reports the exceptions that the strategy throws
+ * @param retryDelay the fallback for intervals
  */
 public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGuard guard, Duration retryDelay) {
 
-    /** Members to which changes go, all if the strategy does not know. */
+    /** Return the members that receive changes, or all members if the strategy fails. */
     public List<Member> recipients(List<Member> others, long seed) {
         List<Member> recipients = this.guard.ask(() -> List.copyOf(this.strategy.recipients(others, seed)));
         return (recipients == null) ? others : recipients;
     }
 
-    /** Rounds in which a change is passed on, none if the strategy does not know. */
+    /** Return the number of gossip rounds for a change, or 0 if the strategy fails. */
     int rounds(int members) {
         Integer rounds = this.guard.ask(() -> this.strategy.rounds(members));
         return (rounds == null) ? 0 : Math.max(0, rounds);
     }
 
     /**
-     * Time between two rounds, that between two retries if the strategy does not know.
+     * Return the time between gossip rounds, or the retry delay if the strategy fails.
      */
     Duration interval() {
         return this.guard.time(this.strategy::interval, this.retryDelay);
     }
 
     /**
-     * Time between two comparisons, that between two retries if the strategy does not
-     * know.
+     * Return the time between digest comparisons, or the retry delay if the strategy
+     * fails.
      */
     Duration syncInterval() {
         return this.guard.time(this.strategy::syncInterval, this.retryDelay);
     }
 
-    /** Whether newcomers are given a full copy; so if the strategy does not know. */
+    /**
+     * Return whether joining members receive a full copy of the registry, or {@code true}
+     * if the strategy fails.
+     */
     boolean fillsNewcomers() {
         Boolean fills = this.guard.ask(this.strategy::fillsNewcomers);
         return fills == null || fills;

@@ -22,9 +22,9 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 
 /**
- * Keeps this member's view like the registry map and like the views of the others.
- * Published rows are quick but may be lost; comparing digests, and the part of the map on
- * this node, finds what was missed.
+ * Keeps this member's view consistent with the registry map and with the views of other
+ * members. Broadcasts are fast but may be lost, so this class finds missed updates by
+ * comparing digests and by scanning the part of the map on the local node.
  */
 public final class Synchronizer {
 
@@ -46,10 +46,10 @@ public final class Synchronizer {
 
     private final Map<String, Comparison> comparisons = new HashMap<>();
 
-    /** How often members have come or gone. */
+    /** The number of membership changes so far. */
     private long changes;
 
-    /** Rows of the view that the map knew better. */
+    /** The number of records for which the map had a newer version than the view. */
     private volatile long repairs;
 
     private volatile boolean scanned;
@@ -67,8 +67,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Compares from now on, again and again.
-     * @param lookAtChildren called each time, as news of them may have been missed
+     * Start the periodic comparison.
+     * @param lookAtChildren called each time, because updates may have been missed
      */
     public void begin(Runnable lookAtChildren) {
         this.member.later(this.strategy.syncInterval(), () -> periodically(lookAtChildren));
@@ -83,8 +83,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Compares with others as soon as all of them are known, and once more when the
-     * cluster has had time to mend the map.
+     * Compare with the other members as soon as all of them are known, and again when the
+     * cluster has had time to repair the map.
      */
     public void membersChanged() {
         this.retention.look();
@@ -108,7 +108,10 @@ public final class Synchronizer {
         this.member.outbox().add(new Effect.ScanMap(this.retention.expiredBefore(), leftToThis()));
     }
 
-    /** The eldest looks after the parts of the map on nodes that do not run the hub. */
+    /**
+     * Return the nodes whose part of the map this member also scans. The oldest member
+     * covers the nodes that do not run the hub.
+     */
     private Set<String> leftToThis() {
         boolean eldest = this.member.isEldest();
         return eldest ? this.member.directory().memberless(this.member.now()) : Set.of();
@@ -119,8 +122,8 @@ public final class Synchronizer {
     }
 
     /**
-     * The eldest member and the next one after this: everyone hears of everything in a
-     * few rounds.
+     * Return the nodes to compare with: those of the oldest member and of the next member
+     * after this one. Every update then reaches every member within a few rounds.
      */
     private Set<String> partners() {
         List<Member> members = this.member.directory().members();
@@ -152,8 +155,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Takes in what others know; answers what was new of it. That a child was stopped is
-     * no news if it is not known here, and was long ago.
+     * Apply records from other members and return those that were new. An expired
+     * tombstone is ignored unless the view has a record of its child.
      */
     public List<ChildRecord> learn(List<ChildRecord> rows) {
         Instant expired = this.retention.expiredBefore();
@@ -164,8 +167,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Takes in what this node's part of the map says, publishes what others may have
-     * missed, and mends the map.
+     * Process a scan of the local part of the map: apply and broadcast newer records,
+     * restore outdated ones, and purge expired tombstones.
      */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void scanned(CoordinatorInput.Scanned scan) {
@@ -193,15 +196,16 @@ public final class Synchronizer {
     }
 
     /**
-     * Whether the view has what this node keeps of the map. May be asked from any thread.
+     * Return whether the view includes the local part of the map. May be called from any
+     * thread.
      */
     public boolean hasScanned() {
         return this.scanned;
     }
 
     /**
-     * Rows of this member, or of the part of the map on its node, that were found behind
-     * and mended. May be asked from any thread.
+     * Return how many outdated records have been repaired, in the view or in the map. May
+     * be called from any thread.
      */
     public long repairs() {
         return this.repairs + this.calls.restored();

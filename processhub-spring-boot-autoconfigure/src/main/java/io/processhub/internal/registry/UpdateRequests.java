@@ -22,8 +22,8 @@ import io.processhub.internal.quorum.QuorumStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of specs that the application on this member has asked for. Each is one command
- * to the registry map; whoever runs the child finds the difference in its row.
+ * Tracks the application's spec updates on this member. Each update is a single command
+ * to the registry map. The child's holder detects the change in the record.
  */
 public final class UpdateRequests {
 
@@ -37,7 +37,7 @@ public final class UpdateRequests {
 
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-    /** Changes without an answer, in the order in which they were asked for. */
+    /** The pending changes of each child, in the order in which they were requested. */
     private final Map<ChildKey, Deque<Change>> changes = new HashMap<>();
 
     UpdateRequests(LocalMember member, RegistryView view, MapCalls calls, QuorumStatus quorum) {
@@ -50,7 +50,7 @@ public final class UpdateRequests {
     private record Change(Pending call, ChildSpec spec) {
     }
 
-    /** A call, and what has become of its children; null of those that are open. */
+    /** A request and the outcome so far for each of its children. */
     private static final class Pending {
 
         private final long request;
@@ -104,7 +104,8 @@ public final class UpdateRequests {
     }
 
     /**
-     * Goes on with the changes of a child; answers whether a call to the map was begun.
+     * Advance the changes of a child.
+     * @return whether a registry command was issued
      */
     public boolean settle(ChildKey key) {
         Change next = next(key);
@@ -121,7 +122,7 @@ public final class UpdateRequests {
         return (waiting == null) ? null : waiting.peek();
     }
 
-    /** The map has carried out a command; if it was a change, whoever waits is told. */
+    /** Complete the waiting change if the executed command was that change. */
     public void answered(RegistryCommand command, @Nullable ChildRecord row) {
         Change next = next(command.key());
         if (!(command instanceof RegistryCommand.ChangeSpec change) || next == null
@@ -136,18 +137,18 @@ public final class UpdateRequests {
                 end(next, error);
             }
         }
-        // else somebody was quicker: it is changed again, with a greater revision
+        // Otherwise a concurrent change has won; retry with a greater revision.
     }
 
     private static @Nullable ChildError error(ChildSpec wanted, @Nullable ChildRecord row) {
         if (row == null || row.isRemoved()) {
             return new ChildError.NotFound(wanted.key());
         }
-        return row.spec().type().equals(wanted.type()) ? null : new ChildError.Refused(wanted.key(), "its type is "
-                + row.spec().type() + ", and stays so; to make it a " + wanted.type() + " stop it, and start it anew");
+        return row.spec().type().equals(wanted.type()) ? null : new ChildError.Refused(wanted.key(), "the type cannot be changed from "
+        + row.spec().type() + " to " + wanted.type() + "; stop the child and start it with the new type");
     }
 
-    /** The durable store did not take the change: the child stays as it was. */
+    /** Fail the change that the durable store has rejected. The child is unchanged. */
     public void refused(ChildKey key, String reason) {
         Change next = next(key);
         if (next != null) {

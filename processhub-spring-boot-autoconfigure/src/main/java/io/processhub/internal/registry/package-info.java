@@ -1,82 +1,53 @@
 /**
- * <b>What does this member know of the registry?</b> Each member has a copy of all rows,
- * its view, which every lookup reads. This package changes the registry map, and keeps
- * the views alike though news may be lost.
- *
+ * Maintains a member's copy of all registry records: its <em>view</em>, which every
+ * lookup reads. This package sends commands to the registry map and keeps the views
+ * consistent even if updates are lost. Start reading at {@link Registry}.
  * <p>
- * <b>Who may change a row:</b> any member, by a
- * {@link io.processhub.internal.protocol.RegistryCommand}. The map carries it out where
- * the row is, and does not ask who sent it: each command says what the row has to be.
+ * <b>Any member may change a record</b> with a {@link
+ * io.processhub.internal.protocol.RegistryCommand}. The map executes the command on the
+ * node that stores the record. It does not check the sender: each command states its own
+ * preconditions.
  * <ul>
- * <li>Whoever carries out a start, mostly the owner, creates it, if there is none or only
- * what a stop has left ({@code coordination.StartRequestHandler}). A start that has
- * failed is withdrawn by its id.</li>
- * <li>The holder of a claim reports on it, completes it or gives it away, naming the
- * claim's epoch. Whoever restarts it by hand, or frees it when its member is gone, names
- * that epoch, too ({@code coordination.Reconciler}, {@code Claims},
- * {@code Restarts}).</li>
- * <li>An owner takes a claim, and a holder promotes its own or that of its heir, naming
- * the row's epoch ({@code coordination.Claims}, {@code Promotions}).</li>
- * <li>Whoever is asked stops the child, or changes its spec with a higher revision
- * ({@code coordination.StopRequests}, {@link UpdateRequests}).</li>
- * <li>{@link MapCalls} restores rows that the map has lost, and {@link Synchronizer}
- * purges those of children that were stopped long ago.</li>
+ * <li>The member that executes a start, usually the owner, creates the record if there is
+ * none or only a tombstone. A failed start is withdrawn by its ID.</li>
+ * <li>The holder of a claim updates, completes or transfers it, specifying the claim's
+ * epoch. A manual restart and the release of a departed member's claim also specify that
+ * epoch.</li>
+ * <li>An owner takes a claim, and a holder promotes its own or its successor's claim,
+ * specifying the record's epoch.</li>
+ * <li>The member that receives the request stops a child, or changes its spec with a
+ * higher revision.</li>
+ * <li>{@link MapCalls} restores records that the map has lost, and {@link Synchronizer}
+ * purges expired tombstones.</li>
  * </ul>
- * The map itself only loads durable rows, and keeps the newer of two when the parts of a
- * split meet again.
- *
+ * The map itself only loads durable records, and keeps the newer of two records when a
+ * network partition heals.
  * <p>
- * Begin with {@link Registry}.
- *
- * <p>
- * <b>Knowing and changing</b>
+ * <b>Design decisions</b>
  * <ul>
- * <li>{@link Registry}: all parts together</li>
- * <li>{@link RegistryView}: the copy: one thread writes, any thread reads</li>
- * <li>{@link RegistryUpdates}: takes in rows, and tells the application what they
- * change</li>
- * <li>{@link RowChange}, {@link MigrationLogger}: find moves in two rows of a child, and
- * have the log tell of them</li>
- * <li>{@link MapCalls}: sends commands to the registry map, one for a child at a
- * time</li>
- * <li>{@link UpdateRequests}: changes of specs that the application on this member has
- * asked for</li>
- * </ul>
- *
- * <p>
- * <b>Keeping up with the others</b>
- * <ul>
- * <li>{@link RegistryBroadcaster}, {@link Rumours}: tell the others what has changed, at
- * once or round by round</li>
- * <li>{@link Synchronizer}, {@link Comparison}: find what was missed</li>
- * <li>{@link FirstSync}: gives a newcomer everything</li>
- * <li>{@link Retention}: says how long stopped children are remembered</li>
- * <li>{@link MembershipHandshake}, {@link Scoreboard}: hellos and goodbyes, and how busy
- * each member is</li>
- * <li>{@link SynchronizationCalls}: ask the strategy</li>
- * </ul>
- *
- * <p>
- * <b>Why it is so</b>
- * <ul>
- * <li>Whoever writes to the map tells the others, in one message for a batch. Events of
- * the map would be one for each row and member, and some are lost when members crash.
- * What a dying writer did not tell is found by comparison.</li>
- * <li>Rows have a total order: epoch, version, removal, holders. An older row never
- * replaces a newer one, however it comes.</li>
- * <li>A spec has a revision of its own. Who may run a child follows from epochs; what
- * should run, from whoever changed it last. So a row that wins after a split, or is
- * restored from an old copy, takes over the later spec of the one that loses.</li>
- * <li>Each member compares with the eldest one and its successor, not with all.</li>
- * <li>A map with one backup loses rows when both their nodes die together. They are
- * restored from the views, and their epochs skip 1,024, or go on with the clock if that
- * is more: no epoch that was granted unseen is granted again.</li>
- * <li>The epoch of a child that nobody knows begins with the clock, in milliseconds since
- * 2025 times 1,024. That stays below 2<sup>53</sup>, which JSON readers can hold.</li>
- * <li>Rumours carry no counter: each member counts rounds from when it heard the row. A
- * row also goes straight to whoever holds a claim in it, so that moves and stops do not
- * wait for rounds. Rows from a comparison are not passed on, or a newcomer would spread
- * the whole copy it was given.</li>
+ * <li>The member that writes to the map notifies the others, with one message per batch.
+ * Map listeners would need one event per record and member, and some events are lost when
+ * members crash. Digest comparison finds the changes that a dying writer did not
+ * broadcast.</li>
+ * <li>Records are totally ordered by epoch, version, removal and holders. An older record
+ * never replaces a newer one, however it arrives.</li>
+ * <li>A spec has its own revision. Epochs determine which member may run a child, and the
+ * latest change determines what should run. A record that wins after a partition, or is
+ * restored from an old copy, therefore adopts the losing record's spec if that is
+ * newer.</li>
+ * <li>Each member compares digests only with the oldest member and with its own
+ * successor.</li>
+ * <li>A map with one backup loses records when both of their nodes die together. The
+ * records are restored from the views. Their epochs advance by 1,024, or to the
+ * clock-based epoch if that is greater, so that no epoch is reused that may have been
+ * granted unnoticed.</li>
+ * <li>The first epoch of an unknown child is the number of milliseconds since 2025,
+ * multiplied by 1,024. It stays below 2<sup>53</sup>, which JSON parsers can represent
+ * exactly.</li>
+ * <li>Gossip messages carry no hop counter: each member counts rounds from when it
+ * received the record. A record is also sent directly to its holders, so that moves and
+ * stops do not wait for gossip rounds. Records from a comparison are not forwarded,
+ * because a joining member would otherwise spread the entire copy that it received.</li>
  * </ul>
  */
 @NullMarked

@@ -5,30 +5,31 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a child is suspected of crashing its members. The mark is stored as the error text
- * of the claim, so it moves with the claim and members of earlier versions can read the
- * record. Members of different versions compare the prefixes: do not reword them.
+ * The reason why a child is suspected of crashing its members. The mark is stored as the
+ * claim's error text, so it moves with the claim and members of earlier versions can read
+ * the record. Members of different versions compare the prefixes, which must therefore
+ * never be reworded.
  */
 public enum QuarantineMark {
 
-    /** Not started yet, because suspects are started in turns. */
+    /** The child has not been started yet, because suspects are started in turns. */
     WAITING("Waiting for a trial start: ",
             "several members in a row were lost right after taking this child over, most recently %s."),
 
-    /** The only suspect that its member has started recently. */
+    /** The child is the only suspect that its member has started recently. */
     ON_TRIAL("On trial: ", "this child is quarantined if its member, %s, is lost now."),
 
-    /** Not started, because the cluster would not survive another crash. */
+    /** The child is not started, because the cluster would not survive another crash. */
     DEFERRED("Quarantined until another member joins: ",
             "this child ran on two members that were lost in quick succession, most recently %s, "
                     + "and the cluster cannot afford to lose another. Restart the child to release it now."),
 
-    /** Its member was lost while it was on trial. */
+    /** The child's member was lost while the child was on trial. */
     CONFIRMED("Quarantined: ",
             "several members in a row were lost right after starting this child, most recently %s. "
                     + "Fix the cause, then restart the child to release it."),
 
-    /** Must not get a second chance to crash a member. */
+    /** The child is temporary and must not get a second chance to crash a member. */
     TEMPORARY("Quarantined temporary child: ", "its member, %s, was lost, and this child may have been the cause. "
             + "Restart the child to release it, or stop it.");
 

@@ -147,7 +147,7 @@ class HubOperationsTest {
                             "after a rebalance"));
         Answer again = move("c00001", target);
         assertThat(again.status()).isEqualTo(409);
-        assertThat(again.detail()).contains("it is on " + target + " already");
+        assertThat(again.detail()).contains("the child is already on member " + target);
         assertThat(events("PROCESSHUB_MOVE", "c00001")).hasSize(2)
             .allSatisfy((event) -> assertThat(event.getData()).containsEntry("member", target));
         assertThat(move("c00001", holder).status()).isEqualTo(200);

@@ -91,7 +91,7 @@ class MovesEndpointTest {
         String asked = ", as asked at the endpoint by anonymous";
         assertThat(output).contains("move child " + id + " to " + target.id() + asked);
         await().untilAsserted(() -> assertThat(output)
-            .contains("children moved from " + source.id() + " to " + target.id() + ": 1 [" + id + "]"));
+            .contains("Children moved from " + source.id() + " to " + target.id() + ": 1 [" + id + "]"));
         source.post("/processhub/default/restart", "{\"id\": \"" + id + "\"}");
         for (String operation : List.of("cordon", "uncordon", "pause-moves", "resume-moves", "rebalance")) {
             assertThat(source.post("/processhub/default/" + operation, "{}").status()).isEqualTo(202);
@@ -140,7 +140,7 @@ class MovesEndpointTest {
             });
             assertThat(Scrape.of(leaving).sum("processhub_children", "state=\"stuck\"")).isZero();
         });
-        assertThat(output).contains("the last child that did not stop has ended");
+        assertThat(output).contains("The last stuck child has ended");
     }
 
     @Tag("long")

@@ -85,7 +85,7 @@ class ChildLifeTest {
             .containsExactly(Claim.State.RUNNING);
         assertThat(result.errors()).singleElement()
             .isInstanceOf(ChildError.Refused.class)
-            .satisfies((error) -> assertThat(error.message()).contains("'broken'", "it could not be built",
+            .satisfies((error) -> assertThat(error.message()).contains("'broken'", "the bean could not be created",
                     "no such market"));
         await().until(() -> hub.find("broken").isEmpty());
         assertThat(hub.find("sound")).isPresent();
@@ -109,7 +109,7 @@ class ChildLifeTest {
             .orThrow();
         await().until(() -> claim("hasty1").incarnation() > 2);
         assertThat(claim("hasty1").error()).contains("its run method returned", "transient");
-        assertThat(output.toString().lines().filter((line) -> line.contains("returned from its run method at once")))
+        assertThat(output.toString().lines().filter((line) -> line.contains("returned from its run method immediately")))
             .hasSize(1);
         hub.stopAll(List.of("hasty1", "hasty2")).join().orThrow();
     }

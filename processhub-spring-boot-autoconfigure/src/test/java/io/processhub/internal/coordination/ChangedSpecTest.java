@@ -96,7 +96,7 @@ class ChangedSpecTest {
         assertThat(change(one, OneMember.spec(1)).errors())
             .containsExactly(new ChildError.NotFound(OneMember.spec(1).key()));
         assertThat(change(one, ChildSpec.of(CHILD.key().value(), "other", Json.NULL)).errors()).singleElement()
-            .satisfies((error) -> assertThat(error.message()).contains("its type is worker"));
+            .satisfies((error) -> assertThat(error.message()).contains("the type cannot be changed from worker"));
         assertThat(one.inMap(CHILD).spec()).isEqualTo(CHILD);
     }
 

@@ -72,7 +72,7 @@ class EventsTest {
                     spec(0).key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, false));
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.Note.class)).extracting(Effect.Note::what)
-            .containsExactly("children moved from b#boot, which is gone, to a#boot: 1 [child-0]");
+            .containsExactly("Children moved from b#boot (lost) to a#boot: 1 [child-0]");
     }
 
     @Test

@@ -67,7 +67,7 @@ class HubCoordinatorTest {
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.Note.class)).singleElement()
             .satisfies((note) -> assertThat(note.what())
-                .startsWith("children moved from b#boot, which is gone, to a#boot: 1000 [child-")
+                .startsWith("Children moved from b#boot (lost) to a#boot: 1000 [child-")
                 .endsWith("] and more"));
     }
 

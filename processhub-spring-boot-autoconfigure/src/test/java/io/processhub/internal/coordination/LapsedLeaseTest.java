@@ -68,7 +68,7 @@ class LapsedLeaseTest {
         assertThat(this.one.endStopped()).hasSize(3);
         pass(100);
         assertThat(this.one.take(Effect.Note.class)).extracting(Effect.Note::what)
-            .anyMatch((line) -> line.startsWith("children run again on a#boot: 3 [child-"));
+            .anyMatch((line) -> line.startsWith("Children are running again on a#boot: 3 [child-"));
     }
 
     /** Or a seed of the simulation would play another life in each JVM. */

@@ -180,7 +180,7 @@ class LastingFaultsTest {
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
         assertThat(one.sent(B, Message.StartAnswer.class)).singleElement()
             .satisfies((answer) -> assertThat(answer.errors()).singleElement()
-                .satisfies((error) -> assertThat(error.message()).contains("could not be built")));
+                .satisfies((error) -> assertThat(error.message()).contains("could not be created")));
     }
 
     @Test

@@ -123,7 +123,7 @@ class SlowMovesTest {
         assertThat(one.take(Effect.CompleteMove.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.CompleteMove.class)).singleElement()
-            .satisfies((answer) -> assertThat(answer.failure()).contains("it has not moved to " + B.id()));
+            .satisfies((answer) -> assertThat(answer.failure()).contains("the child has not moved to " + B.id()));
         assertThat(one.claimInMap(OneMember.spec(0)).member()).isEqualTo(A.id());
     }
 
@@ -258,7 +258,7 @@ class SlowMovesTest {
         one.hear(new Message.PrepareChildren(B.node(), List.of(OneMember.spec(0))));
         waitAWhile(one);
         assertThat(one.sent(B, Message.ChildrenPrepared.class)).singleElement()
-            .satisfies((answer) -> assertThat(answer.failures()).containsValue("it has no quorum"));
+            .satisfies((answer) -> assertThat(answer.failures()).containsValue("the member has no quorum"));
     }
 
     private static void waitAWhile(OneMember one) {

@@ -243,9 +243,9 @@ class HubMetersTest {
             .untilAsserted(() -> assertThat(log).contains("child key-doomed stays down, ", "move child key-kept to ",
                     ": quorum, ", "the quorum was lost; these voters do not answer: [127.0.0.1:",
                     "member " + alone + " is gone: ", "member " + alone + " left",
-                    "children moved from " + alone + ", which is gone, to ", "member " + alone + " joined",
+                    "Children moved from " + alone + " (lost) to ", "member " + alone + " joined",
                     "drain " + alone + ", as asked by the application",
-                    "children moved from " + alone + ", which leaves, to ", "hub default: drained, ",
+                    "Children moved from " + alone + " (leaving) to ", "hub default: drained, ",
                     "the cluster has 2 members from now on, as asked by the application"));
     }
 

@@ -201,7 +201,7 @@ class HotSwapStoriesTest {
             assertThat(stage.c().movesAnswered()).isEmpty();
             SimNode fourth = stage.simulation().join();
             assertThat(stage.passUntil(10_000, () -> stage.c().movesAnswered().size() == 1)).isTrue();
-            assertThat(stage.c().movesAnswered().getFirst()).startsWith("members came or went");
+            assertThat(stage.c().movesAnswered().getFirst()).startsWith("the membership changed");
             stage.simulation().network().weather(Weather.FAIR);
             stage.pass(30_000);
             assertThat(List.of(stage.a(), fourth)).filteredOn((node) -> node.running().containsKey(key)).hasSize(1);
