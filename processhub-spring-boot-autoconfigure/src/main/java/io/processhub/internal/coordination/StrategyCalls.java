@@ -44,6 +44,12 @@ final class StrategyCalls {
 
     private final Duration retryDelay;
 
+private final StrategyGuard distributionGuard;
+
+private final StrategyGuard redundancyGuard;
+
+private final StrategyGuard migrationGuard;
+
     StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, Supplier<OwnerStrategies> owners,
             MigrationStrategy migration, Duration retryDelay) {
         this.member = member;
@@ -52,24 +58,24 @@ final class StrategyCalls {
         this.owners = owners;
         this.migration = migration;
         this.retryDelay = retryDelay;
+this.distributionGuard = new StrategyGuard("distribution", member.outbox());
+this.redundancyGuard = new StrategyGuard("redundancy", member.outbox());
+this.migrationGuard = new StrategyGuard("migration", member.outbox());
     }
 
     /** Replicas of each child, 1 if the strategy does not know. */
     int copies() {
         int members = this.member.directory().members().size();
-        Integer copies = ask("redundancy", () -> this.owners.get().redundancy().copies(members));
-        return (copies == null) ? 1 : Math.max(1, copies);
+        return Math.max(1, this.redundancyGuard.ask(() -> this.owners.get().redundancy().copies(members), 1));
     }
 
     Role role(int owner) {
-        Role role = ask("redundancy", () -> this.owners.get().redundancy().role(owner));
-        return (role == null) ? Role.ACTIVE : role;
+        return this.redundancyGuard.ask(() -> this.owners.get().redundancy().role(owner), Role.ACTIVE);
     }
 
     /** Whether at most one replica may be active; so if the strategy does not know. */
     boolean hasOneActive() {
-        Boolean one = ask("redundancy", () -> this.owners.get().redundancy().hasOneActive());
-        return one == null || one;
+        return this.redundancyGuard.ask(() -> this.owners.get().redundancy().hasOneActive(), true);
     }
 
     /**
@@ -105,26 +111,24 @@ final class StrategyCalls {
     }
 
     private @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        return ask("distribution", () -> known(this.owners.get().distribution().owners(specs, context),
+        return this.distributionGuard.ask(() -> known(this.owners.get().distribution().owners(specs, context),
                 context.members(), context.copies()));
     }
 
     /** Whether this member starts what it is asked to start, if it can. */
     boolean trustsCaller() {
-        return Boolean.TRUE.equals(ask("distribution", () -> this.owners.get().distribution().trustsCaller()));
+        return this.distributionGuard.ask(() -> this.owners.get().distribution().trustsCaller(), false);
     }
 
     /** Whether owners depend on how busy members are. */
     boolean heedsLoad() {
-        return Boolean.TRUE.equals(ask("distribution", () -> this.owners.get().distribution().loadSampling() != null));
+        return this.distributionGuard.ask(() -> this.owners.get().distribution().loadSampling() != null, false);
     }
 
     /** Children that must not be started, and why; none if the strategy fails. */
     Map<ChildKey, String> refusals(Collection<ChildSpec> specs) {
         DistributionContext context = placements(this.member.directory().up());
-        Map<ChildKey, String> refusals = ask("distribution",
-                () -> this.owners.get().distribution().refusals(specs, context));
-        return (refusals == null) ? Map.of() : refusals;
+        return this.distributionGuard.ask(() -> this.owners.get().distribution().refusals(specs, context), Map.of());
     }
 
     private static Map<ChildKey, List<Member>> known(Map<ChildKey, List<Member>> owners, List<Member> members,
@@ -155,50 +159,41 @@ final class StrategyCalls {
         if (waiting == 0) {
             return 0;
         }
-        Integer admitted = ask("migration",
-                () -> leaving ? this.migration.admitLeaving(moving, waiting) : this.migration.admit(moving, waiting));
-        return (admitted == null) ? 0 : Math.clamp(admitted, 0, waiting);
+        int admitted = this.migrationGuard.ask(() -> leaving ? this.migration.admitLeaving(moving, waiting) : this.migration.admit(moving, waiting), 0);
+        return  Math.clamp(admitted, 0, waiting);
     }
 
     /** Whether children move hot, cold if the strategy does not know. */
     boolean isHot() {
-        return Boolean.TRUE.equals(ask("migration", this.migration::isHot));
+        return this.migrationGuard.ask(this.migration::isHot, false);
     }
 
     /** Whether children that move hot hand their state over. */
     boolean handsOver() {
-        return Boolean.TRUE.equals(ask("migration", this.migration::handsOver));
+        return this.migrationGuard.ask(this.migration::handsOver, false);
     }
 
     /** Longest time a child goes on beside its successor. */
     Duration retention() {
-        return time("migration", this.migration::retention);
+        return this.migrationGuard.time(this.migration::retention, this.retryDelay);
     }
 
     /** How long the new owner of a child may take to build its bean. */
     Duration migrationTimeout() {
-        return time("migration", this.migration::timeout);
+        return this.migrationGuard.time(this.migration::timeout, this.retryDelay);
     }
 
     /** Time between two attempts to move a child that could not move. */
     Duration moveRetryInterval() {
-        return time("migration", this.migration::retryInterval);
+        return this.migrationGuard.time(this.migration::retryInterval, this.retryDelay);
     }
 
     /** How long a child may ask for time, not at all if the strategy does not know. */
     Duration maxDeferTime() {
-        Duration time = ask("migration", this.migration::maxDeferTime);
-        return (time == null) ? Duration.ZERO : time;
+        return this.migrationGuard.ask(this.migration::maxDeferTime, Duration.ZERO);
     }
 
-    /** A time above 0, that between two retries if the strategy does not know. */
-    private Duration time(String kind, Supplier<Duration> question) {
-        return new StrategyGuard(kind, this.member.outbox()).time(question, this.retryDelay);
-    }
-
-    private <T> @Nullable T ask(String kind, Supplier<T> question) {
-        return new StrategyGuard(kind, this.member.outbox()).ask(question);
-    }
+    
 
     /** What a strategy may know of who holds what. */
     private record Placements(List<Member> members, int copies, RegistryView view,

@@ -96,6 +96,11 @@ final class HubRun {
     /** Guarded by whoever starts and stops the hub. */
     private boolean handedOver;
 
+    private final boolean arbitrated;
+
+    /** The size last passed to the quorum guard. Accessed only by the hub's loop. */
+    private int guardedSize = -1;
+
     private final Gate gate;
 
     private final Requests requests;
@@ -133,12 +138,11 @@ final class HubRun {
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // what others answer to the life before must not be taken for answers to this one
         long firstNumber = number << NUMBERS_OF_A_LIFE;
-        boolean arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
+        this.arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
         this.self = self;
         this.coordinator = new HubCoordinator(settings, this.self, this.view, listener::wants, firstNumber);
-        GuardedDistribution distribution = new GuardedDistribution(this.coordinator.agreement());
-        GuardedRedundancy redundancy = new GuardedRedundancy(this.coordinator.agreement());
-        this.ownership = new Ownership(distribution, redundancy, this.view, this.coordinator::load);
+        GuardedStrategies strategies = new GuardedStrategies(this.coordinator.agreement());
+this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
         this.gate = new Gate(this.hubId, self.id(), this.coordinator);
         this.settings = new MemberSettings(this.self, this.gate, this::post);
         this.wishes = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate, cluster,
@@ -159,7 +163,7 @@ final class HubRun {
         ShutdownFlag leaving = new ShutdownFlag();
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, lease, checkpoints, incoming::giveBack, guardedObserver,
-                        this.calls::merge, this::hear, listener, redundancy, leaving, new ExecutionMonitor(execution)),
+                        this.calls::merge, this::hear, listener, strategies, leaving, new ExecutionMonitor(execution)),
                 this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
@@ -169,13 +173,23 @@ final class HubRun {
                 this.requests.stops(), this.requests.updates(), this.requests.moves(), this::drained, listener);
         EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, pending,
                 this.threads, new CheckpointCleaner(states.store(), types, this.view), this::post);
-        GuardedQuorum guarded = new GuardedQuorum(guard, arbitrated);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
-            guarded.follow(this.coordinator.quorum());
+updateQuorumGuard(guard);
             performer.performAll(effects);
         }, clock);
-        this.condition = new HubStatsProvider(this.hubId, this.coordinator, this.view, this.threads, this.loop, lease,
-                arbitrated, distribution::loadSampling);
+        this.condition = new HubStatsProvider(this.hubId, this.coordinator, this.view, this.threads, this.loop, lease, this.arbitrated, strategies::loadSampling);
+    }
+
+    /**
+     * Pass the required quorum size to the guard. An arbiter evicts missing members sooner
+     * than the guard would notice, so in that case the guard requires only one member.
+     */
+    private void updateQuorumGuard(QuorumGuard guard) {
+        int required = this.arbitrated ? 1 : this.coordinator.quorum().required();
+        if (required != this.guardedSize) {
+            this.guardedSize = required;
+            guard.require(required);
+        }
     }
 
     private boolean isClaimed(ChildKey key) {

@@ -60,7 +60,7 @@
  * <p>
  * <b>Strategies as others ask them</b>
  * <ul>
- * <li>{@link GuardedDistribution}, {@link GuardedRedundancy}, {@link GuardedQuorum}:
+ * <li>{@link GuardedStrategies}:
  * beside the loop</li>
  * </ul>
  *

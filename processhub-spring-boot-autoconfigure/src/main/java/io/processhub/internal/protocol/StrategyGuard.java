@@ -2,36 +2,47 @@ package io.processhub.internal.protocol;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a strategy, which may be the application's own: one that throws, or answers null,
- * is reported and harms nothing but the operation that needs its answer.
+ * Calls a strategy that may be application code. If the strategy throws an exception or
+ * returns {@code null}, the failure is reported and affects only the operation that needs
+ * the result.
  *
- * @param kind such as {@code distribution}
- * @param outbox where failures are reported
+ * @param kind the kind of strategy, such as {@code distribution}
+ * @param failures receives the failures
  */
-public record StrategyGuard(String kind, Outbox outbox) {
+public record StrategyGuard(String kind, Consumer<Effect.Report> failures) {
 
-    /** What it answers, null if it fails. */
-    public <T> @Nullable T ask(Supplier<T> question) {
+    /** Create a guard for use on the hub's loop, which reports failures as effects. */
+    public StrategyGuard(String kind, Outbox outbox) {
+        this(kind, (Consumer<Effect.Report>) outbox::add);
+    }
+
+    /** Return the result of the call, or {@code null} if it fails. */
+    public <T> @Nullable T ask(Supplier<T> call) {
         try {
-            return Objects.requireNonNull(question.get(), "it answered null");
+            return Objects.requireNonNull(call.get(), "The strategy returned null");
         }
         catch (RuntimeException | Error ex) {
-            this.outbox.add(new Effect.Report("the " + this.kind + " strategy failed", ex));
+            this.failures.accept(new Effect.Report("the " + this.kind + " strategy failed", ex));
             return null;
         }
     }
 
-    /**
-     * The time that it answers, another one if it fails, or if the time is not above 0.
-     */
-    public Duration time(Supplier<Duration> question, Duration otherwise) {
-        Duration time = ask(question);
-        return (time == null || !time.isPositive()) ? otherwise : time;
+    /** Return the result of the call, or the fallback if it fails. */
+    public <T> T ask(Supplier<T> call, T fallback) {
+        T result = ask(call);
+        return (result != null) ? result : fallback;
+    }
+
+    /** Return the result of the call, or the fallback if it fails or is not positive. */
+    public Duration time(Supplier<Duration> call, Duration fallback) {
+        Duration time = ask(call, fallback);
+        return time.isPositive() ? time : fallback;
     }
 
 }

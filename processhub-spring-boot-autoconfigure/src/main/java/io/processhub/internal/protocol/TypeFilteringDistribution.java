@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -86,36 +86,16 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
         List<Group> groups = groups(specs, members);
-        if (isOfAll(groups, members)) {
-            return this.strategy.owners(specs, members, copies);
-        }
-        Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
-        groups.forEach((group) -> owners
-            .putAll(ownersIn(group, () -> this.strategy.owners(group.specs(), group.members(), copies))));
-        return owners;
-    }
-
-    /** Strategies may rely on it that there is somebody. */
-    private static Map<ChildKey, List<Member>> ownersIn(Group group, Supplier<Map<ChildKey, List<Member>>> strategy) {
-        if (!group.members().isEmpty()) {
-            return strategy.get();
-        }
-        Map<ChildKey, List<Member>> nobody = new LinkedHashMap<>();
-        group.specs().forEach((spec) -> nobody.put(spec.key(), List.of()));
-        return nobody;
+        return isOfAll(groups, members) ? this.strategy.owners(specs, members, copies)
+                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), group.members(), copies), (spec) -> List.of());
     }
 
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         List<Member> members = context.members();
         List<Group> groups = groups(specs, members);
-        if (isOfAll(groups, members)) {
-            return this.strategy.owners(specs, context);
-        }
-        Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
-        groups.forEach((group) -> owners
-            .putAll(ownersIn(group, () -> this.strategy.owners(group.specs(), new Among(group.members(), context)))));
-        return owners;
+        return isOfAll(groups, members) ? this.strategy.owners(specs, context)
+                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), new Among(group.members(), context)), (spec) -> List.of());
     }
 
     @Override
@@ -125,18 +105,22 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         if (members.isEmpty() || isOfAll(groups, members)) {
             return this.strategy.refusals(specs, context);
         }
-        Map<ChildKey, String> refusals = new LinkedHashMap<>();
+        return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), new Among(group.members(), context)),
+ (spec) -> "no member that takes children has its type '" + spec.type() + "'");
+    }
+
+    /** Call the strategy for each group that has members; strategies may rely on that. */
+    private static <T> Map<ChildKey, T> perGroup(List<Group> groups, Function<Group, Map<ChildKey, T>> call, Function<ChildSpec, T> withoutMembers) {
+        Map<ChildKey, T> results = new LinkedHashMap<>();
         for (Group group : groups) {
             if (group.members().isEmpty()) {
-                group.specs()
-                    .forEach((spec) -> refusals.put(spec.key(),
-                            "no member that takes children has its type '" + spec.type() + "'"));
+                group.specs().forEach((spec) -> results.put(spec.key(), withoutMembers.apply(spec)));
             }
             else {
-                refusals.putAll(this.strategy.refusals(group.specs(), new Among(group.members(), context)));
+                results.putAll(call.apply(group));
             }
         }
-        return refusals;
+        return results;
     }
 
     @Override

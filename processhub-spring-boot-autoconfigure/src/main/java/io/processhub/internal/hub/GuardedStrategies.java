@@ -1,0 +1,102 @@
+package io.processhub.internal.hub;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
+import io.processhub.DistributionStrategy;
+import io.processhub.LoadSampling;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.RedundancyStrategy;
+import io.processhub.Role;
+import io.processhub.internal.protocol.EffectiveSettings;
+import io.processhub.internal.protocol.StrategyGuard;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The distribution and redundancy strategies in effect, for callers outside the
+ * coordinator. A failure in a method that has a safe fallback is logged, so that it cannot
+ * prevent a child or the hub from starting. Methods that compute owners propagate
+ * failures to the caller.
+ */
+record GuardedStrategies(EffectiveSettings settings) implements DistributionStrategy, RedundancyStrategy {
+
+    private static final Logger log = EscapingLogger.of(GuardedStrategies.class);
+
+    private static final StrategyGuard SHARES = guard("distribution", "the shares of the members are unknown");
+
+    private static final StrategyGuard LOAD = guard("distribution", "the load of this member is unknown");
+
+    private static final StrategyGuard ROLES = guard("redundancy", "assuming one active replica and no role callbacks");
+
+    private static StrategyGuard guard(String kind, String consequence) {
+        return new StrategyGuard(kind,
+                (report) -> log.error("The {} strategy failed; {}", kind, consequence, report.failure()));
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+        return distribution().owners(specs, members, copies);
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
+        return distribution().owners(specs, context);
+    }
+
+    @Override
+    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
+        return distribution().refusals(specs, context);
+    }
+
+    @Override
+    public boolean trustsCaller() {
+        return distribution().trustsCaller();
+    }
+
+    @Override
+    public Map<MemberId, Double> shares(List<Member> members) {
+        return SHARES.ask(() -> distribution().shares(members), Map.of());
+    }
+
+    @Override
+    public @Nullable LoadSampling loadSampling() {
+        return LOAD.ask(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty()).orElse(null);
+    }
+
+    @Override
+    public int copies(int members) {
+        return redundancy().copies(members);
+    }
+
+    @Override
+    public Role role(int owner) {
+        return redundancy().role(owner);
+    }
+
+    @Override
+    public boolean hasOneActive() {
+        return ROLES.ask(() -> redundancy().hasOneActive(), true);
+    }
+
+    @Override
+    public boolean signals(Role role) {
+        return ROLES.ask(() -> redundancy().signals(role), false);
+    }
+
+    private DistributionStrategy distribution() {
+        return this.settings.strategies().distribution();
+    }
+
+    private RedundancyStrategy redundancy() {
+        return this.settings.strategies().redundancy();
+    }
+
+}
