@@ -159,7 +159,7 @@ public final class ProcessHubAutoConfiguration {
     HubLifecycle processHubLifecycle(HubSettings settings, LocalHub hub, ProcessHubTemplate template,
             StaticChildren children, ChildSources sources, ProcessHubProperties properties, HubNode node,
             ObjectProvider<RegistryStore> store) {
-        return new HubLifecycle(hub, template, children.specs(), store.getIfAvailable(), sources,
+        return new HubLifecycle(hub, template, store.getIfAvailable(), sources,
                 properties.startupTimeout(), properties.shutdownTimeout(),
                 () -> summary(properties, settings, node, hub));
     }

@@ -194,7 +194,7 @@ public final class HubBeans {
     private HubLifecycle lifecycle(HubBeanLocator.Beans beans) {
         LocalHub hub = beans.of(LocalHub.class);
         DurableStores stores = durable(beans);
-        return new HubLifecycle(hub, beans.template(), beans.of(StaticChildren.class).specs(),
+        return new HubLifecycle(hub, beans.template(),
                 (stores != null) ? stores.registry() : null, beans.of(ChildSources.class),
                 properties().startupTimeout(), properties().shutdownTimeout(), () -> ProcessHubAutoConfiguration
                     .summary(properties(), beans.of(HubSettings.class), beans.of(HubNode.class), hub));

@@ -1,19 +1,16 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-import io.processhub.ChildSpec;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
-import io.processhub.internal.source.FirstStart;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +47,7 @@ public final class HubLifecycle
 
     private final LocalHub hub;
 
-    private final Supplier<FirstStart> firstStarts;
+    private final @Nullable RegistryStore store;
 
     private final ProcessHubOperations operations;
 
@@ -71,7 +68,7 @@ public final class HubLifecycle
 
     private @Nullable ApplicationContext context;
 
-    private @Nullable FirstStart children;
+    
 
     private volatile boolean running;
 
@@ -80,8 +77,6 @@ public final class HubLifecycle
     /**
      * Lifecycle of a hub.
      * @param operations the same hub, as applications see it
-     * @param children started with the hub unless they exist; as soon as there is a
-     * quorum, if one is needed
      * @param store where it stands which of them were stopped in an earlier life; null if
      * nothing outlives all members
      * @param sources what else should run
@@ -90,13 +85,13 @@ public final class HubLifecycle
      * @param shutdownTimeout longest time for handing the children over
      * @param summary what to log of the hub once it has started
      */
-    public HubLifecycle(LocalHub hub, ProcessHubOperations operations, List<ChildSpec> children,
+    public HubLifecycle(LocalHub hub, ProcessHubOperations operations, 
             @Nullable RegistryStore store, ChildSources sources, Duration startupTimeout, Duration shutdownTimeout,
             Supplier<String> summary) {
         this.hub = hub;
         this.operations = operations;
         this.sources = sources;
-        this.firstStarts = () -> new FirstStart(hub, hub.run().requests()::startListed, children, store);
+        this.store = store;
         this.startupTimeout = startupTimeout;
         this.shutdownTimeout = shutdownTimeout;
         this.summary = summary;
@@ -166,8 +161,8 @@ public final class HubLifecycle
     }
 
     ChildSources sources() {
-        return this.sources;
-    }
+return this.sources;
+}
 
     private void takeChildren() {
         this.switching.lock();
@@ -245,7 +240,7 @@ public final class HubLifecycle
         this.switching.lock();
         try {
             if (this.running) {
-                endFirstStart();
+                this.sources.end();
                 apart(this.hub.run()::handOver);
             }
         }
@@ -271,11 +266,7 @@ public final class HubLifecycle
     }
 
     private void startChildren() {
-        if (this.children == null) {
-            this.children = this.firstStarts.get();
-            this.children.begin();
-            this.sources.begin(this.hub, this.operations);
-        }
+        this.sources.begin(this.hub, this.operations, this.hub.run().requests()::startListed, this.store);
     }
 
     /** Returns when nothing is left here. */
@@ -284,7 +275,9 @@ public final class HubLifecycle
         this.switching.lock();
         try {
             if (this.running) {
-                stopHub();
+                this.running = false;
+this.sources.end();
+apart(this.hub::stop);
             }
         }
         finally {
@@ -292,19 +285,9 @@ public final class HubLifecycle
         }
     }
 
-    private void stopHub() {
-        this.running = false;
-        endFirstStart();
-        apart(this.hub::stop);
-    }
+    
 
-    private void endFirstStart() {
-        if (this.children != null) {
-            this.children.end();
-            this.sources.end();
-            this.children = null;
-        }
-    }
+    
 
     /** What a hub does within a time. */
     private interface Step {

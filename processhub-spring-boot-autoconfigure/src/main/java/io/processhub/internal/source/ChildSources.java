@@ -14,7 +14,9 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.source.FirstStart.Starter;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +40,9 @@ public final class ChildSources implements HubListener {
 
     private final HubListener events;
 
-    private volatile List<SourceLoop> loops = List.of();
+    private @Nullable FirstStart firstStart;
+
+private volatile List<SourceLoop> loops = List.of();
 
     /**
      * Sources that nobody asks yet.
@@ -55,8 +59,19 @@ public final class ChildSources implements HubListener {
         this.events = events;
     }
 
-    /** Asks them while it is up to this member, until {@link #end()}. */
-    public void begin(Hub hub, ProcessHubOperations operations) {
+    /**
+     * Start the configured children and begin to poll the sources, unless already begun.
+     * Calls to this method and {@link #end()} must not overlap.
+     * @param starter starts the configured children
+     * @param store knows which configured children were stopped before the cluster
+     * restarted, or {@code null} if children are not durable
+     */
+    public void begin(Hub hub, ProcessHubOperations operations, Starter starter, @Nullable RegistryStore store) {
+        if (this.firstStart != null) {
+            return;
+        }
+        this.firstStart = new FirstStart(hub, starter, this.configured, store);
+        this.firstStart.begin();
         PollerElection mandates = new PollerElection(hub);
         List<SourceLoop> begun = new ArrayList<>();
         if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
@@ -106,6 +121,10 @@ public final class ChildSources implements HubListener {
     }
 
     public void end() {
+        if (this.firstStart != null) {
+            this.firstStart.end();
+            this.firstStart = null;
+        }
         this.loops.forEach(SourceLoop::end);
         this.loops = List.of();
     }

@@ -154,14 +154,10 @@ public final class FirstStart {
     private void take(StartResult result) {
         this.started += result.started().size();
         this.open.keySet().removeAll(result.started().keySet());
-        result.errors().stream().filter((error) -> !isOpen(error)).forEach(this::take);
+        result.errors().stream().filter((error) -> !SourceLoop.isTransient(error)).forEach(this::take);
     }
 
-    /** Whether nobody knows yet what becomes of a child. */
-    private static boolean isOpen(ChildError error) {
-        return error instanceof ChildError.NoQuorum || error instanceof ChildError.TimedOut
-                || error instanceof ChildError.NotStored;
-    }
+    
 
     private void take(ChildError error) {
         this.open.remove(error.key());

@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
@@ -42,14 +41,7 @@ final class PollerElection {
         return pollers;
     }
 
-    /** Of several that are equal the eldest one. */
-    private boolean isFirst(List<Member> members, ToLongFunction<Member> rank) {
-        MemberId self = this.hub.localMember().id();
-        return members.stream()
-            .min(Comparator.comparingLong(rank))
-            .filter((member) -> member.id().equals(self))
-            .isPresent();
-    }
+    
 
     /**
      * For the configuration: up to the eldest member of its newest version. What is
@@ -61,9 +53,12 @@ final class PollerElection {
 
             @Override
             public boolean isHeld() {
-                String name = PollerElection.this.hub.localMember().application().name();
-                return isFirst(staying().stream().filter((member) -> member.application().name().equals(name)).toList(),
-                        (member) -> -member.application().since());
+                Member self = PollerElection.this.hub.localMember();
+                return staying().stream()
+                    .filter((member) -> member.application().name().equals(self.application().name()))
+                    .min(Comparator.comparingLong((member) -> -member.application().since()))
+                    .filter((member) -> member.id().equals(self.id()))
+                    .isPresent();
             }
 
             @Override

@@ -308,12 +308,16 @@ final class SourceLoop {
         }
         // A child with invalid arguments must not fail the refreshes of all others.
         return errors.stream()
-            .filter((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum
-                    || error instanceof ChildError.NotStored)
+            .filter(SourceLoop::isTransient)
             .findFirst()
             .map((error) -> (error instanceof ChildError.NotStored) ? new Outcome(true, error.message())
                     : Outcome.UNFINISHED)
             .orElse(Outcome.APPLIED);
+    }
+
+    /** Return whether the outcome for a child is still open, so that a retry may succeed. */
+    static boolean isTransient(ChildError error) {
+        return error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum || error instanceof ChildError.NotStored;
     }
 
     /** What may be stopped of the children that are not named any more. */
