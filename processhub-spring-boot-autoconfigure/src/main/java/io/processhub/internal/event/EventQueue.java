@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * holds up nobody. If listeners are too slow for too long, events are left out rather
  * than piled up. Safe for many threads.
  */
-public final class EventQueue implements AutoCloseable {
+final class EventQueue implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(EventQueue.class);
 
@@ -34,7 +34,7 @@ public final class EventQueue implements AutoCloseable {
     private final AtomicLong left = new AtomicLong();
 
     /** Queue for listeners of this kind, which also names its thread. */
-    public EventQueue(String name) {
+    EventQueue(String name) {
         this(name, MOST_WAITING, Duration.ofSeconds(10));
     }
 
@@ -46,7 +46,7 @@ public final class EventQueue implements AutoCloseable {
     }
 
     /** Takes what tells of an event; returns at once. */
-    public void add(Runnable telling) {
+    void add(Runnable telling) {
         try {
             this.executor.execute(() -> deliver(telling));
         }

@@ -11,7 +11,12 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.GenericApplicationListener;
+import org.springframework.context.event.GenericApplicationListenerAdapter;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.ResolvableType;
 
 /**
  * Publishes what happens in the hub as Spring application events: in order, on a thread
@@ -55,8 +60,23 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     @Override
     public void afterSingletonsInstantiated() {
         this.unwanted = NUMEROUS.stream()
-            .filter((kind) -> !EventListeners.exist(this.context, kind))
+            .filter((kind) -> !hasListener(this.context, kind))
             .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Return whether the context or an ancestor has a listener for the event type or a
+     * supertype. Listeners that accept any object do not count.
+     */
+    private static boolean hasListener(@Nullable ApplicationContext context, Class<?> kind) {
+        return context != null && (hasListener(context.getParent(), kind) || context instanceof AbstractApplicationContext local
+                && local.getApplicationListeners().stream().anyMatch((listener) -> supports(listener, kind) && !supports(listener, Unrelated.class)));
+    }
+
+    private static boolean supports(ApplicationListener<?> listener, Class<?> payload) {
+        GenericApplicationListener generic = (listener instanceof GenericApplicationListener it) ? it
+                : new GenericApplicationListenerAdapter(listener);
+        return generic.supportsEventType(ResolvableType.forClassWithGenerics(PayloadApplicationEvent.class, payload));
     }
 
     @Override
@@ -66,10 +86,9 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
 
     @Override
     public void accept(ProcessHubEvent event) {
-        if (!wants(event.getClass())) {
-            return;
-        }
-        this.events.add(() -> publish(event));
+        if (wants(event.getClass())) {
+this.events.add(() -> publish(event));
+}
     }
 
     private void publish(ProcessHubEvent event) {
@@ -97,6 +116,11 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     @Override
     public void destroy() {
         this.events.close();
+    }
+
+    /** A payload type that only listeners for any object support. */
+    private static final class Unrelated {
+
     }
 
 }

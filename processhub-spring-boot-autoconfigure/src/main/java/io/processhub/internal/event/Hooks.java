@@ -4,11 +4,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.LogText;
+import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Tells hooks of events, in the order of their priorities, on a thread of its own. A hook
@@ -19,11 +30,15 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     /** How long a hook may take before the others go on without it. */
     public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(5);
 
+    private static final Logger log = EscapingLogger.of(Hooks.class);
+
+    private static final int MAX_QUEUED = 10_000;
+
     private final Duration limit;
 
     private final EventQueue events = new EventQueue("hooks");
 
-    private volatile List<HookLine<?>> lines = List.of();
+    private volatile List<Registration<?>> registrations = List.of();
 
     public Hooks(Duration limit) {
         this.limit = limit;
@@ -34,42 +49,42 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         if (find(hook.id()) != null) {
             throw new IllegalArgumentException("hook id: '" + hook.id() + "' (expected: another one, it is in use)");
         }
-        List<HookLine<?>> more = new ArrayList<>(this.lines);
-        more.add(new HookLine<>(hook, this.limit));
-        more.sort(Comparator.comparingInt((HookLine<?> line) -> line.hook().priority()).reversed());
-        this.lines = List.copyOf(more);
+        List<Registration<?>> more = new ArrayList<>(this.registrations);
+        more.add(new Registration<>(hook));
+        more.sort(Comparator.comparingInt((Registration<?> entry) -> entry.hook.priority()).reversed());
+        this.registrations = List.copyOf(more);
     }
 
-    private @Nullable HookLine<?> find(String id) {
-        return this.lines.stream().filter((line) -> line.hook().id().equals(id)).findFirst().orElse(null);
+    private @Nullable Registration<?> find(String id) {
+        return this.registrations.stream().filter((entry) -> entry.hook.id().equals(id)).findFirst().orElse(null);
     }
 
     @Override
     public synchronized boolean cancel(String id) {
-        HookLine<?> line = find(id);
-        if (line == null) {
+        Registration<?> entry = find(id);
+        if (entry == null) {
             return false;
         }
-        this.lines = this.lines.stream().filter((other) -> other != line).toList();
-        line.cancel();
+        this.registrations = this.registrations.stream().filter((other) -> other != entry).toList();
+        entry.cancelled = true;
         return true;
     }
 
     @Override
     public List<Hook<?>> hooks() {
-        return List.copyOf(this.lines.stream().map(HookLine::hook).toList());
+        return List.copyOf(this.registrations.stream().map((entry) -> entry.hook).toList());
     }
 
     @Override
     public long failures(String id) {
-        HookLine<?> line = find(id);
-        return (line == null) ? 0 : line.failures();
+        Registration<?> entry = find(id);
+        return (entry == null) ? 0 : entry.failures.get();
     }
 
     @Override
     public boolean wants(Class<? extends ProcessHubEvent> kind) {
-        for (HookLine<?> line : this.lines) {
-            if (line.hook().event().isAssignableFrom(kind)) {
+        for (Registration<?> entry : this.registrations) {
+            if (entry.hook.event().isAssignableFrom(kind)) {
                 return true;
             }
         }
@@ -79,16 +94,15 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     /** Takes an event; returns at once. */
     @Override
     public void accept(ProcessHubEvent event) {
-        if (!wants(event.getClass())) {
-            return;
-        }
-        this.events.add(() -> tell(event));
+        if (wants(event.getClass())) {
+this.events.add(() -> tell(event));
+}
     }
 
     private void tell(ProcessHubEvent event) {
         try {
-            for (HookLine<?> line : this.lines) {
-                line.tell(event);
+            for (Registration<?> entry : this.registrations) {
+                entry.deliver(event, this.limit);
             }
         }
         catch (InterruptedException ex) {
@@ -100,6 +114,86 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public void close() {
         this.events.close();
+    }
+
+    /**
+     * Delivers events to one hook in order, each on a new virtual thread so that no
+     * thread-local values carry over. Only one thread at a time calls {@link #deliver}.
+     */
+    private static final class Registration<E extends ProcessHubEvent> {
+
+        private final Hook<E> hook;
+
+        private final AtomicLong failures = new AtomicLong();
+
+        /** The number of events that are being handled or wait for the hook. */
+        private final AtomicInteger pending = new AtomicInteger();
+
+        private CompletableFuture<?> lastDelivery = CompletableFuture.completedFuture(true);
+
+        private volatile @Nullable Thread thread;
+
+        private volatile boolean cancelled;
+
+        Registration(Hook<E> hook) {
+            this.hook = hook;
+        }
+
+        /**
+         * Deliver an event if the hook subscribes to it, and interrupt the hook if it does
+         * not return in time. While the hook is behind, queue the event without waiting.
+         * @throws InterruptedException if the hub has shut down
+         */
+        void deliver(ProcessHubEvent event, Duration timeout) throws InterruptedException {
+            if (this.cancelled || !this.hook.event().isInstance(event)) {
+                return;
+            }
+            if (this.pending.get() > MAX_QUEUED) {
+                fail(event, "has " + MAX_QUEUED + " queued events and misses an event", null);
+                return;
+            }
+            boolean behind = this.pending.getAndIncrement() > 0;
+            this.lastDelivery = this.lastDelivery.handleAsync((_, _) -> invoke(event), this::startThread);
+            try {
+                if (!behind) {
+                    this.lastDelivery.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                }
+            }
+            catch (TimeoutException | ExecutionException ex) {
+                fail(event, "took longer than " + timeout + " and is interrupted", null);
+                Optional.ofNullable(this.thread).ifPresent(Thread::interrupt);
+            }
+        }
+
+        private void startThread(Runnable task) {
+            this.thread = Threads.virtual("processhub-hook-" + LogText.inLine(this.hook.id())).start(task);
+        }
+
+        private ProcessHubEvent invoke(ProcessHubEvent event) {
+            try {
+                if (!this.cancelled) {
+                    this.hook.action().on(this.hook.event().cast(event));
+                }
+            }
+            catch (Throwable ex) {
+                fail(event, "failed", ex);
+            }
+            finally {
+                this.pending.decrementAndGet();
+            }
+            return event;
+        }
+
+        /** Log the stack trace only once, because a hook tends to fail for every child. */
+        private void fail(ProcessHubEvent event, String problem, @Nullable Throwable failure) {
+            if (this.failures.getAndIncrement() == 0) {
+                log.warn("Hook '{}' {} (event: {}); the hub and other hooks continue", this.hook.id(), problem, event, failure);
+            }
+            else {
+                log.warn("Hook '{}' {} again (event: {}){}", this.hook.id(), problem, event, (failure != null) ? ": " + failure : "");
+            }
+        }
+
     }
 
 }

@@ -1,20 +1,8 @@
 /**
- * <b>Who hears what happens?</b> Hooks and listeners of the application, each on a thread
- * of its own, so that none holds up the hub.
- *
- * <p>
- * <b>From the hub</b>
- * <ul>
- * <li>{@link HubListener}: hears it first, and must not wait</li>
- * </ul>
- *
- * <p>
- * <b>To the application</b>
- * <ul>
- * <li>{@link Hooks}, {@link HookLine}: hooks, in the order of their priorities</li>
- * <li>{@link EventRelay}, {@link EventListeners}: Spring application events</li>
- * <li>{@link EventQueue}: what waits for those who listen</li>
- * </ul>
+ * Delivers the events of a hub to the application. The hub passes each event to a
+ * {@link HubListener}, which must not block. {@link Hooks} and {@link EventRelay} (for
+ * Spring listeners) each put it into their own {@link EventQueue}, so that slow
+ * application code delays neither the hub nor the other kind of subscriber.
  */
 @NullMarked
 package io.processhub.internal.event;
