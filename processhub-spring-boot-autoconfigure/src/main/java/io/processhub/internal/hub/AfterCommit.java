@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -36,9 +39,10 @@ final class AfterCommit {
 
         private final Supplier<CompletableFuture<T>> work;
 
-        private final Pending pending = new Pending(Thread.currentThread());
+        /** The thread that runs the transaction, until the transaction completes. */
+private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Thread.currentThread());
 
-        private final Answer<T> answer = new Answer<>(this.pending);
+        private final Answer<T> answer = new Answer<>(this.owner);
 
         private Transaction(Supplier<CompletableFuture<T>> work) {
             this.work = work;
@@ -60,7 +64,7 @@ final class AfterCommit {
          */
         @Override
         public void afterCompletion(int status) {
-            this.pending.over = true;
+            this.owner.set(null);
             if (status == STATUS_COMMITTED) {
                 begin();
             }
@@ -87,35 +91,24 @@ final class AfterCommit {
 
     }
 
-    /** The transaction of a thread. */
-    private static final class Pending {
-
-        private final Thread thread;
-
-        private volatile boolean over;
-
-        Pending(Thread thread) {
-            this.thread = thread;
-        }
-
-    }
+    
 
     /** Refuses to be waited for by the transaction that it waits for itself. */
     private static final class Answer<T> extends CompletableFuture<T> {
 
-        private final Pending pending;
+        private final AtomicReference<@Nullable Thread> owner;
 
-        Answer(Pending pending) {
-            this.pending = pending;
+        Answer(AtomicReference<@Nullable Thread> owner) {
+            this.owner = owner;
         }
 
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new Answer<>(this.pending);
+            return new Answer<>(this.owner);
         }
 
         private void requireOver() {
-            if (!this.pending.over && Thread.currentThread() == this.pending.thread) {
+            if (Thread.currentThread() == this.owner.get()) {
                 throw new IllegalStateException("this waits for the commit of the transaction in which it was called"
                         + " (expected: its answer is awaited after that)");
             }

@@ -12,16 +12,16 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
-import io.processhub.StartResult;
-import io.processhub.StopResult;
-import io.processhub.UpdateResult;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.RefusedRowsException;
 import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +41,15 @@ final class EffectExecutor {
 
     private final RegistryMap map;
 
-    private final ArbiterCalls arbiter;
+    private final Arbiter arbiter;
 
     private final RegistryView view;
 
-    private final PendingRequests pending;
+    private final Requests requests;
+
+private final Runnable drained;
+
+private final Consumer<ProcessHubEvent> events;
 
     private final ChildThreads threads;
 
@@ -58,8 +62,8 @@ final class EffectExecutor {
     /** Messages that follow each other, by node. */
     private final Map<String, List<Message>> mail = new LinkedHashMap<>();
 
-    EffectExecutor(String hubId, Cluster cluster, RegistryMap map, ArbiterCalls arbiter, RegistryView view,
-            PendingRequests pending, ChildThreads threads, CheckpointCleaner forgotten,
+    EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
+            Requests requests, Runnable drained, Consumer<ProcessHubEvent> events, ChildThreads threads, CheckpointCleaner forgotten,
             Consumer<CoordinatorInput> signals) {
         this.hubId = hubId;
         this.failures = new FailureLog(hubId, System::nanoTime);
@@ -67,7 +71,9 @@ final class EffectExecutor {
         this.map = map;
         this.arbiter = arbiter;
         this.view = view;
-        this.pending = pending;
+        this.requests = requests;
+this.drained = drained;
+this.events = events;
         this.threads = threads;
         this.forgotten = forgotten;
         this.signals = signals;
@@ -158,7 +164,7 @@ final class EffectExecutor {
                 {
                 }
         }
-        this.pending.events().accept(event);
+        this.events.accept(event);
     }
 
     private String childrenHere() {
@@ -179,7 +185,8 @@ final class EffectExecutor {
         switch (effect) {
             case Effect.CallMap call -> call(call);
             case Effect.ScanMap scan -> scan(scan);
-            case Effect.AskArbiter question -> this.arbiter.ask(question);
+            case Effect.AskArbiter question -> this.arbiter.ask(question)
+.whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals.accept(new CoordinatorInput.Ruled(record, (failure == null) ? null : FailureText.of(failure))));
             case Effect.Send send ->
                 this.mail.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
             case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
@@ -191,11 +198,11 @@ final class EffectExecutor {
             case Effect.ChangeClaim change -> this.threads.follow(change);
             case Effect.Renewed renewed -> this.threads.renewed(renewed.until());
             case Effect.Limit limit -> this.threads.limit(limit);
-            case Effect.CompleteStart start -> this.pending.starts().complete(start.request(), start.result());
-            case Effect.CompleteStop stop -> this.pending.stops().complete(stop.request(), stop.result());
-            case Effect.CompleteUpdate update -> this.pending.updates().complete(update.request(), update.result());
+            case Effect.CompleteStart start -> this.requests.starts().complete(start.request(), start.result());
+            case Effect.CompleteStop stop -> this.requests.stops().complete(stop.request(), stop.result());
+            case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
             case Effect.CompleteMove move ->
-                this.pending.moves().complete(move.request(), Optional.ofNullable(move.failure()));
+                this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
             case Effect.Note note -> log.info("hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
             case Effect.Warning warning -> log.warn("hub {}: {}", this.hubId, warning.what());
@@ -204,7 +211,7 @@ final class EffectExecutor {
             case Effect.GoOn _ -> this.signals.accept(new CoordinatorInput.Tick());
             case Effect.Drained _ -> {
                 tell(new ProcessHubEvent.DrainCompleted());
-                this.pending.drained().run();
+                this.drained.run();
             }
         }
     }
@@ -241,19 +248,6 @@ final class EffectExecutor {
         });
     }
 
-    /**
-     * Where results and news go.
-     *
-     * @param starts callers that wait for a start
-     * @param stops callers that wait for a stop
-     * @param updates callers that wait for changes of specs
-     * @param moves callers that wait for a move, and hear why there was none
-     * @param drained called when nothing is left on this member
-     * @param events hears what happens
-     */
-    record PendingRequests(PendingFutures<StartResult> starts, PendingFutures<StopResult> stops,
-            PendingFutures<UpdateResult> updates, PendingFutures<Optional<String>> moves, Runnable drained,
-            Consumer<ProcessHubEvent> events) {
-    }
+    
 
 }

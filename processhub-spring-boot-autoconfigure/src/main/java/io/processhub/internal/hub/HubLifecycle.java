@@ -169,7 +169,7 @@ return this.sources;
         try {
             this.ready.countDown();
             if (this.running) {
-                this.hub.run().settings().takeChildren();
+                this.hub.run().takeChildren();
                 startChildren();
             }
         }

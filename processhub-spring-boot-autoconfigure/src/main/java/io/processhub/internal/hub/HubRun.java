@@ -1,14 +1,18 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.HubNotRunningException;
+import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
@@ -29,8 +33,11 @@ import io.processhub.internal.child.LeaseEnd;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
@@ -71,11 +78,14 @@ final class HubRun {
     /** As a power of two. */
     private static final int NUMBERS_OF_A_LIFE = 40;
 
+    /** How long shutdown waits for the arbiter to record this member's departure. */
+    private static final Duration ARBITER_TIMEOUT = Duration.ofMillis(500);
+
     private final String hubId;
 
     private final Cluster cluster;
 
-    private final ArbiterCalls arbiter;
+    private final Arbiter arbiter;
 
     private final HubListener listener;
 
@@ -87,7 +97,8 @@ final class HubRun {
 
     private final Member self;
 
-    private final MemberSettings settings;
+    /** Whether this member is cordoned only because the application is still starting. */
+    private final AtomicBoolean awaitingApplication = new AtomicBoolean();
 
     private final OperatorCommandRouter wishes;
 
@@ -115,7 +126,9 @@ final class HubRun {
 
     private final Ownership ownership;
 
-    private final HubStatsProvider condition;
+    private final LeaseEnd lease;
+
+private @Nullable LoadMeter loadMeter;
 
     /**
      * Life that has not begun.
@@ -133,7 +146,7 @@ final class HubRun {
             ExecutionSettings execution) {
         this.hubId = settings.hubId();
         this.cluster = cluster;
-        this.arbiter = new ArbiterCalls(arbiter, this::post);
+        this.arbiter = arbiter;
         this.listener = listener;
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // what others answer to the life before must not be taken for answers to this one
@@ -144,9 +157,9 @@ final class HubRun {
         GuardedStrategies strategies = new GuardedStrategies(this.coordinator.agreement());
 this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
         this.gate = new Gate(this.hubId, self.id(), this.coordinator);
-        this.settings = new MemberSettings(this.self, this.gate, this::post);
+        
         this.wishes = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate, cluster,
-                this.settings, this::drain, this.executor);
+                this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
         IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
@@ -158,26 +171,25 @@ this.ownership = new Ownership(strategies, strategies, this.view, this.coordinat
                 execution.maxQueuedBytes());
         // Members compare the times in epochs and tombstones, so they need one time base.
         MonotonicClock clock = new MonotonicClock(cluster.time());
-        LeaseEnd lease = new LeaseEnd(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
+        this.lease = new LeaseEnd(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states);
         ShutdownFlag leaving = new ShutdownFlag();
         this.threads = new ChildThreads(
-                new ChildHost(this.hubId, types, lease, checkpoints, incoming::giveBack, guardedObserver,
+                new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::giveBack, guardedObserver,
                         this.calls::merge, this::hear, listener, strategies, leaving, new ExecutionMonitor(execution)),
                 this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
                 () -> this.calls.isQuiet() && cluster.isIdle());
-        EffectExecutor.PendingRequests pending = new EffectExecutor.PendingRequests(this.requests.starts(),
-                this.requests.stops(), this.requests.updates(), this.requests.moves(), this::drained, listener);
-        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, pending,
+        
+        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, this.requests, this::drained, listener,
                 this.threads, new CheckpointCleaner(states.store(), types, this.view), this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
 updateQuorumGuard(guard);
             performer.performAll(effects);
         }, clock);
-        this.condition = new HubStatsProvider(this.hubId, this.coordinator, this.view, this.threads, this.loop, lease, this.arbitrated, strategies::loadSampling);
+        
     }
 
     /**
@@ -226,11 +238,12 @@ updateQuorumGuard(guard);
      */
     void start(@Nullable MemberId before, boolean waits, SourceRefreshes refreshes) throws InterruptedException {
         if (waits) {
-            this.settings.awaitApplication();
+            this.awaitingApplication.set(true);
+post(new CoordinatorInput.Cordon(true));
         }
         this.gate.open();
         this.cluster
-            .open(new ClusterEventDispatcher(this.calls, this.wishes::hear, refreshes::receive, this::post, this::end));
+            .open(new ClusterListener(refreshes));
         if (before != null) {
             // nobody else would tell it, and what that one held would wait for ten
             // seconds
@@ -248,7 +261,40 @@ updateQuorumGuard(guard);
             // an only member is told of its children by nobody else
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, ACQUAINTANCE);
         }
-        this.condition.measure();
+        LoadSampling sampling = this.ownership.distribution().loadSampling();
+        if (sampling != null) {
+            this.loadMeter = new LoadMeter(this.hubId, sampling, this::shareOfChildren, this::post);
+        }
+    }
+
+    /** Return the relative number of children here: 0.5 if it equals the average. */
+    private double shareOfChildren() {
+        double share = (double) this.view.size() / this.coordinator.members().size();
+        return (share == 0) ? 0 : this.threads.alive().size() / (2 * share);
+    }
+
+    /** Lift the startup cordon, unless an operator or a drain has overridden it. */
+    void takeChildren() {
+        if (this.awaitingApplication.compareAndSet(true, false)) {
+            post(new CoordinatorInput.Cordon(false));
+        }
+    }
+
+    private void operate(Operation operation, double weight) {
+        switch (operation) {
+            case CORDON, UNCORDON -> {
+                this.gate.requireOpen();
+                this.awaitingApplication.set(false);
+                post(new CoordinatorInput.Cordon(operation == Operation.CORDON));
+            }
+            case WEIGHT -> {
+                this.gate.requireOpen();
+                post(new CoordinatorInput.Weight(this.self.withWeight(weight).weight()));
+            }
+            case DRAIN -> {
+                var _ = drain();
+            }
+        }
     }
 
     /** The cluster is lost for good. */
@@ -292,17 +338,31 @@ updateQuorumGuard(guard);
 
     private void close() throws InterruptedException {
         this.gate.shut();
-        this.condition.close();
+        if (this.loadMeter != null) {
+this.loadMeter.close();
+}
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);
         }
         this.cluster.close();
         this.threads.close();
-        this.arbiter.close(this.threads.alive().isEmpty() ? this.coordinator.farewell() : List.of());
+        releaseArbiter();
         this.calls.close();
         failAll();
         this.executor.shutdown();
+    }
+
+    /** Report the departure to the arbiter, so that a successor need not wait for it. */
+    private void releaseArbiter() throws InterruptedException {
+        if (this.threads.alive().isEmpty()) {
+            for (Effect effect : this.coordinator.farewell()) {
+                if (effect instanceof Effect.AskArbiter request) {
+                    Polling.await(this.arbiter.ask(request).toCompletableFuture()::isDone, ARBITER_TIMEOUT);
+                }
+            }
+        }
+        this.arbiter.release();
     }
 
     private void failAll() {
@@ -335,7 +395,7 @@ updateQuorumGuard(guard);
 
     private void leave(String reason) {
         this.gate.close();
-        this.settings.forgetApplication();
+        this.awaitingApplication.set(false);
         this.drain.begin();
         this.listener.accept(new ProcessHubEvent.HubStopping(reason));
         post(new CoordinatorInput.Drain(this.gate.isForwarding()));
@@ -349,9 +409,7 @@ updateQuorumGuard(guard);
         return this.requests;
     }
 
-    MemberSettings settings() {
-        return this.settings;
-    }
+    
 
     OperatorCommandRouter wishes() {
         return this.wishes;
@@ -386,8 +444,59 @@ updateQuorumGuard(guard);
         return this.ownership;
     }
 
-    HubStatsProvider condition() {
-        return this.condition;
+    Vitals vitals() {
+        Map<String, Integer> stalled = new LinkedHashMap<>();
+        this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
+        return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
+                this.coordinator.arbiterTrouble(), this.arbitrated, stalled);
+    }
+
+    /** Routes the messages and membership changes of the cluster. Never blocks. */
+    private final class ClusterListener implements Cluster.Listener {
+
+        private final SourceRefreshes refreshes;
+
+        ClusterListener(SourceRefreshes refreshes) {
+            this.refreshes = refreshes;
+        }
+
+        @Override
+        public void nodesChanged(String self, List<String> nodes, int protocol) {
+            post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
+        }
+
+        @Override
+        public void repartitioning(boolean on) {
+            post(new CoordinatorInput.Repartitioning(on));
+        }
+
+        @Override
+        public void received(Message message) {
+            switch (message) {
+                case CallMessage call -> calls().receive(call);
+                case Message.Operate command -> wishes().hear(command);
+                case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
+                default -> post(new CoordinatorInput.Received(message));
+            }
+        }
+
+        @Override
+        public void undelivered(Message message) {
+            if (message instanceof CallMessage.Calls undelivered) {
+                calls().undelivered(undelivered);
+            }
+        }
+
+        @Override
+        public void absent(String node) {
+            post(new CoordinatorInput.Absent(node));
+        }
+
+        @Override
+        public void ended(String reason) {
+            end(reason);
+        }
+
     }
 
 }

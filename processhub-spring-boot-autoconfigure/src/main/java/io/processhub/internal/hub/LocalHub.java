@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.MachineMark;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
@@ -84,10 +86,21 @@ public final class LocalHub implements Hub {
         this.json = types.json();
         this.cluster = cluster;
         this.runs = (number) -> new HubRun(number, settings,
-                MemberSettings.boot(settings, cluster, weight, labels, application), cluster, map, states, types, guard,
+                boot(settings, cluster, weight, labels, application), cluster, map, states, types, guard,
                 arbiter, listener, observer, execution);
         this.run = this.runs.apply(0);
         this.refreshes = new SourceRefreshes(this, cluster, this::sources);
+    }
+
+    /** Describe this member with a boot ID that has never been used. */
+private static Member boot(HubSettings settings, Cluster cluster, double weight, Map<String, String> labels,
+            Member.Application application) {
+        String address = cluster.address();
+        boolean arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
+        MemberId id = new MemberId("%s#%s%08x".formatted(address, arbitrated ? MachineMark.find() : "",
+                ThreadLocalRandom.current().nextInt()));
+        return new Member(id, "", address, weight, labels, Member.Status.UP,
+                application.since(cluster.time().toEpochMilli()), address);
     }
 
     /**
@@ -174,7 +187,7 @@ public final class LocalHub implements Hub {
         HubRun present = this.run;
         // before, a start that is refused would count as the application's readiness
         present.gate().requireChanges();
-        present.settings().takeChildren();
+        present.takeChildren();
         return present.requests().start(specs, errors, options);
     }
 
@@ -319,7 +332,7 @@ public final class LocalHub implements Hub {
 
     /** How the inside of the hub fares. */
     public Vitals vitals() {
-        return this.run.condition().vitals();
+        return this.run.vitals();
     }
 
     /** Return the peers that this member was told to join, if it has reached none. */

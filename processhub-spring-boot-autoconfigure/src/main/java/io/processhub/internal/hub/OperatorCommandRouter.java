@@ -3,6 +3,7 @@ package io.processhub.internal.hub;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.function.ObjDoubleConsumer;
 import java.util.function.Supplier;
 
 import io.processhub.Member;
@@ -24,7 +25,7 @@ import org.slf4j.Logger;
  * @param executor does what others pass on, which may take a moment
  */
 record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, Gate gate, Cluster cluster,
-        MemberSettings settings, Runnable drain, Executor executor) {
+        ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
 
@@ -56,7 +57,7 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
      */
     void fulfil(MemberId member, Operate.Operation operation, double weight) {
         if (member.equals(this.self)) {
-            fulfil(operation, weight);
+            this.local.accept(operation, weight);
         }
         else {
             passOn(member, operation, weight);
@@ -79,17 +80,10 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
     void hear(Operate wish) {
         if (wish.member().equals(this.self) && this.gate.isOpen()) {
             log.info("hub {}: an operator has asked another member for this: {}", this.hubId, wish.operation());
-            this.executor.execute(() -> fulfil(wish.operation(), wish.weight()));
+            this.executor.execute(() -> this.local.accept(wish.operation(), wish.weight()));
         }
     }
 
-    private void fulfil(Operate.Operation operation, double weight) {
-        switch (operation) {
-            case CORDON -> this.settings.cordon(true);
-            case UNCORDON -> this.settings.cordon(false);
-            case WEIGHT -> this.settings.changeWeight(weight);
-            case DRAIN -> this.drain.run();
-        }
-    }
+    
 
 }
