@@ -157,11 +157,9 @@ public final class ProcessHubAutoConfiguration {
 
     @Bean
     HubLifecycle processHubLifecycle(HubSettings settings, LocalHub hub, ProcessHubTemplate template,
-            StaticChildren children, ChildSources sources, ProcessHubProperties properties, HubNode node,
-            ObjectProvider<RegistryStore> store) {
-        return new HubLifecycle(hub, template, store.getIfAvailable(), sources,
-                properties.startupTimeout(), properties.shutdownTimeout(),
-                () -> summary(properties, settings, node, hub));
+            ChildSources sources, ProcessHubProperties properties, HubNode node, ObjectProvider<RegistryStore> store) {
+        return new HubLifecycle(hub, template, store.getIfAvailable(), sources, properties.startupTimeout(),
+                properties.shutdownTimeout(), () -> summary(properties, settings, node, hub));
     }
 
     @Bean

@@ -194,10 +194,10 @@ public final class HubBeans {
     private HubLifecycle lifecycle(HubBeanLocator.Beans beans) {
         LocalHub hub = beans.of(LocalHub.class);
         DurableStores stores = durable(beans);
-        return new HubLifecycle(hub, beans.template(),
-                (stores != null) ? stores.registry() : null, beans.of(ChildSources.class),
-                properties().startupTimeout(), properties().shutdownTimeout(), () -> ProcessHubAutoConfiguration
-                    .summary(properties(), beans.of(HubSettings.class), beans.of(HubNode.class), hub));
+        return new HubLifecycle(hub, beans.template(), (stores != null) ? stores.registry() : null,
+                beans.of(ChildSources.class), properties().startupTimeout(), properties().shutdownTimeout(),
+                () -> ProcessHubAutoConfiguration.summary(properties(), beans.of(HubSettings.class),
+                        beans.of(HubNode.class), hub));
     }
 
     private HubParts parts(HubBeanLocator.Beans beans) {

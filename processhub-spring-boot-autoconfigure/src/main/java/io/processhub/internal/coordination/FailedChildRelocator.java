@@ -128,7 +128,8 @@ final class FailedChildRelocator {
                 this.passedOn.keySet().removeIf((key) -> this.registry.view().row(key) == null);
                 this.passedOn.put(row.key(), new Turn(claim.epoch(), this.member.now()));
             }
-            this.member.note("Child " + row.key() + " cannot run on this member and is being relocated. Last error: " + child.current().error());
+            this.member.note("Child " + row.key() + " cannot run on this member and is being relocated. Last error: "
+                    + child.current().error());
             if (next != null) {
                 this.member.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
             }

@@ -85,7 +85,8 @@ public final class HubCoordinator {
         if (!this.ended) {
             this.member.timers().runDue(now, (action) -> this.member.survive("Failed to run a timer", action));
         }
-        signals.forEach((signal) -> this.member.survive("Failed to handle signal " + signal.getClass().getSimpleName(), () -> hear(signal)));
+        signals.forEach((signal) -> this.member.survive("Failed to handle signal " + signal.getClass().getSimpleName(),
+                () -> hear(signal)));
         // Decide nothing before the node list is known: this member may not be alone.
         if (this.begun && !this.ended) {
             this.member.survive("Failed to process membership changes", this.introductions::tellChanges);

@@ -256,8 +256,9 @@ final class Migration {
         leaves(move);
         boolean patient = this.moves.mayAskForTime(child.key(), this.member.now(), this.strategies.maxDeferTime());
         if (!patient) {
-            this.member.warn("Child " + child.key() + " has deferred its migration for " + this.strategies.maxDeferTime()
-            + " and is now forced to move (processhub.migration.hot-swap.max-defer-time).");
+            this.member
+                .warn("Child " + child.key() + " has deferred its migration for " + this.strategies.maxDeferTime()
+                        + " and is now forced to move (processhub.migration.hot-swap.max-defer-time).");
         }
         this.children.freeze(child, this.member.isDraining() || !patient);
     }
@@ -306,7 +307,8 @@ final class Migration {
         }
         if (this.roles.handsOver(child.role())) {
             this.member.warn("Child " + child.key() + " cannot hand over its state, but this member is leaving. "
-            + "It will restart on another member from its last checkpoint, or without state. Reason: " + reason);
+                    + "It will restart on another member from its last checkpoint, or without state. Reason: "
+                    + reason);
             this.member.tell(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
                     ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, reason));
         }

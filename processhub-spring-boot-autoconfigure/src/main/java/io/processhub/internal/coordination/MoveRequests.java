@@ -98,7 +98,7 @@ final class MoveRequests {
         Member target = up(call.target());
         if (target == null) {
             return "member " + call.target() + " is unknown or not accepting children (expected: one of "
-            + this.member.directory().up().stream().map(Member::id).toList() + ")";
+                    + this.member.directory().up().stream().map(Member::id).toList() + ")";
         }
         if (claim == null) {
             return "no member holds the child; it is about to start on its owner";
@@ -109,7 +109,8 @@ final class MoveRequests {
         if (!target.knows(row.spec().type())) {
             return "member " + call.target() + " does not have the child type '" + row.spec().type() + "'";
         }
-        return row.spec().placement().admits(target) ? null : "the child's placement does not allow member " + call.target();
+        return row.spec().placement().admits(target) ? null
+                : "the child's placement does not allow member " + call.target();
     }
 
     private @Nullable Member up(MemberId id) {
@@ -225,7 +226,8 @@ final class MoveRequests {
             .stream()
             .flatMap((it) -> it.values().stream())
             .toList();
-        calls.forEach((call) -> end(call, "the membership changed or a rebalance was requested; the child now moves to its owner"));
+        calls.forEach((call) -> end(call,
+                "the membership changed or a rebalance was requested; the child now moves to its owner"));
     }
 
     /**
@@ -249,7 +251,7 @@ final class MoveRequests {
 
     private void expire(CoordinatorInput.Move call) {
         end(call, "the child has not moved to " + call.target() + " within " + PATIENCE.toSeconds()
-        + " s; see the MigrationDeferred events and the log of its current member for the cause");
+                + " s; see the MigrationDeferred events and the log of its current member for the cause");
     }
 
     private void end(CoordinatorInput.Move call, @Nullable String failure) {

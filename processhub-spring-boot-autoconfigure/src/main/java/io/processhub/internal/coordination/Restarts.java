@@ -139,9 +139,9 @@ final class Restarts {
         if (decision instanceof RestartDecision.Restart restart) {
             if (child.returnsAtOnce(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
                 this.member.warn("Child " + child.key()
-                + " returned from its run method immediately and will be restarted repeatedly because it is"
-                + " permanent. If children of type " + child.spec().type()
-                + " are allowed to complete, set their restart mode to transient (processhub.restart.mode).");
+                        + " returned from its run method immediately and will be restarted repeatedly because it is"
+                        + " permanent. If children of type " + child.spec().type()
+                        + " are allowed to complete, set their restart mode to transient (processhub.restart.mode).");
             }
             this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
         }

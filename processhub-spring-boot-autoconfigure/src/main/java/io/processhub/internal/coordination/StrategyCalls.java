@@ -44,11 +44,11 @@ final class StrategyCalls {
 
     private final Duration retryDelay;
 
-private final StrategyGuard distributionGuard;
+    private final StrategyGuard distributionGuard;
 
-private final StrategyGuard redundancyGuard;
+    private final StrategyGuard redundancyGuard;
 
-private final StrategyGuard migrationGuard;
+    private final StrategyGuard migrationGuard;
 
     StrategyCalls(LocalMember member, RegistryView view, Scoreboard scoreboard, Supplier<OwnerStrategies> owners,
             MigrationStrategy migration, Duration retryDelay) {
@@ -58,9 +58,9 @@ private final StrategyGuard migrationGuard;
         this.owners = owners;
         this.migration = migration;
         this.retryDelay = retryDelay;
-this.distributionGuard = new StrategyGuard("distribution", member.outbox());
-this.redundancyGuard = new StrategyGuard("redundancy", member.outbox());
-this.migrationGuard = new StrategyGuard("migration", member.outbox());
+        this.distributionGuard = new StrategyGuard("distribution", member.outbox());
+        this.redundancyGuard = new StrategyGuard("redundancy", member.outbox());
+        this.migrationGuard = new StrategyGuard("migration", member.outbox());
     }
 
     /** Replicas of each child, 1 if the strategy does not know. */
@@ -159,8 +159,10 @@ this.migrationGuard = new StrategyGuard("migration", member.outbox());
         if (waiting == 0) {
             return 0;
         }
-        int admitted = this.migrationGuard.ask(() -> leaving ? this.migration.admitLeaving(moving, waiting) : this.migration.admit(moving, waiting), 0);
-        return  Math.clamp(admitted, 0, waiting);
+        int admitted = this.migrationGuard.ask(
+                () -> leaving ? this.migration.admitLeaving(moving, waiting) : this.migration.admit(moving, waiting),
+                0);
+        return Math.clamp(admitted, 0, waiting);
     }
 
     /** Whether children move hot, cold if the strategy does not know. */
@@ -192,8 +194,6 @@ this.migrationGuard = new StrategyGuard("migration", member.outbox());
     Duration maxDeferTime() {
         return this.migrationGuard.ask(this.migration::maxDeferTime, Duration.ZERO);
     }
-
-    
 
     /** What a strategy may know of who holds what. */
     private record Placements(List<Member> members, int copies, RegistryView view,

@@ -69,8 +69,10 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
      * supertype. Listeners that accept any object do not count.
      */
     private static boolean hasListener(@Nullable ApplicationContext context, Class<?> kind) {
-        return context != null && (hasListener(context.getParent(), kind) || context instanceof AbstractApplicationContext local
-                && local.getApplicationListeners().stream().anyMatch((listener) -> supports(listener, kind) && !supports(listener, Unrelated.class)));
+        return context != null && (hasListener(context.getParent(), kind)
+                || context instanceof AbstractApplicationContext local && local.getApplicationListeners()
+                    .stream()
+                    .anyMatch((listener) -> supports(listener, kind) && !supports(listener, Unrelated.class)));
     }
 
     private static boolean supports(ApplicationListener<?> listener, Class<?> payload) {
@@ -87,8 +89,8 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     @Override
     public void accept(ProcessHubEvent event) {
         if (wants(event.getClass())) {
-this.events.add(() -> publish(event));
-}
+            this.events.add(() -> publish(event));
+        }
     }
 
     private void publish(ProcessHubEvent event) {

@@ -95,8 +95,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public void accept(ProcessHubEvent event) {
         if (wants(event.getClass())) {
-this.events.add(() -> tell(event));
-}
+            this.events.add(() -> tell(event));
+        }
     }
 
     private void tell(ProcessHubEvent event) {
@@ -140,8 +140,9 @@ this.events.add(() -> tell(event));
         }
 
         /**
-         * Deliver an event if the hook subscribes to it, and interrupt the hook if it does
-         * not return in time. While the hook is behind, queue the event without waiting.
+         * Deliver an event if the hook subscribes to it, and interrupt the hook if it
+         * does not return in time. While the hook is behind, queue the event without
+         * waiting.
          * @throws InterruptedException if the hub has shut down
          */
         void deliver(ProcessHubEvent event, Duration timeout) throws InterruptedException {
@@ -184,13 +185,17 @@ this.events.add(() -> tell(event));
             return event;
         }
 
-        /** Log the stack trace only once, because a hook tends to fail for every child. */
+        /**
+         * Log the stack trace only once, because a hook tends to fail for every child.
+         */
         private void fail(ProcessHubEvent event, String problem, @Nullable Throwable failure) {
             if (this.failures.getAndIncrement() == 0) {
-                log.warn("Hook '{}' {} (event: {}); the hub and other hooks continue", this.hook.id(), problem, event, failure);
+                log.warn("Hook '{}' {} (event: {}); the hub and other hooks continue", this.hook.id(), problem, event,
+                        failure);
             }
             else {
-                log.warn("Hook '{}' {} again (event: {}){}", this.hook.id(), problem, event, (failure != null) ? ": " + failure : "");
+                log.warn("Hook '{}' {} again (event: {}){}", this.hook.id(), problem, event,
+                        (failure != null) ? ": " + failure : "");
             }
         }
 

@@ -40,7 +40,7 @@ final class AfterCommit {
         private final Supplier<CompletableFuture<T>> work;
 
         /** The thread that runs the transaction, until the transaction completes. */
-private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Thread.currentThread());
+        private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Thread.currentThread());
 
         private final Answer<T> answer = new Answer<>(this.owner);
 
@@ -90,8 +90,6 @@ private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Th
         }
 
     }
-
-    
 
     /** Refuses to be waited for by the transaction that it waits for itself. */
     private static final class Answer<T> extends CompletableFuture<T> {

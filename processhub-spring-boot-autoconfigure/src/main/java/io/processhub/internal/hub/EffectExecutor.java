@@ -47,9 +47,9 @@ final class EffectExecutor {
 
     private final Requests requests;
 
-private final Runnable drained;
+    private final Runnable drained;
 
-private final Consumer<ProcessHubEvent> events;
+    private final Consumer<ProcessHubEvent> events;
 
     private final ChildThreads threads;
 
@@ -63,8 +63,8 @@ private final Consumer<ProcessHubEvent> events;
     private final Map<String, List<Message>> mail = new LinkedHashMap<>();
 
     EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
-            Requests requests, Runnable drained, Consumer<ProcessHubEvent> events, ChildThreads threads, CheckpointCleaner forgotten,
-            Consumer<CoordinatorInput> signals) {
+            Requests requests, Runnable drained, Consumer<ProcessHubEvent> events, ChildThreads threads,
+            CheckpointCleaner forgotten, Consumer<CoordinatorInput> signals) {
         this.hubId = hubId;
         this.failures = new FailureLog(hubId, System::nanoTime);
         this.cluster = cluster;
@@ -72,8 +72,8 @@ private final Consumer<ProcessHubEvent> events;
         this.arbiter = arbiter;
         this.view = view;
         this.requests = requests;
-this.drained = drained;
-this.events = events;
+        this.drained = drained;
+        this.events = events;
         this.threads = threads;
         this.forgotten = forgotten;
         this.signals = signals;
@@ -186,7 +186,8 @@ this.events = events;
             case Effect.CallMap call -> call(call);
             case Effect.ScanMap scan -> scan(scan);
             case Effect.AskArbiter question -> this.arbiter.ask(question)
-.whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals.accept(new CoordinatorInput.Ruled(record, (failure == null) ? null : FailureText.of(failure))));
+                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals
+                    .accept(new CoordinatorInput.Ruled(record, (failure == null) ? null : FailureText.of(failure))));
             case Effect.Send send ->
                 this.mail.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
             case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
@@ -247,7 +248,5 @@ this.events = events;
             }
         });
     }
-
-    
 
 }

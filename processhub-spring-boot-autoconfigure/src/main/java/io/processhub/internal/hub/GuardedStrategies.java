@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 
 /**
  * The distribution and redundancy strategies in effect, for callers outside the
- * coordinator. A failure in a method that has a safe fallback is logged, so that it cannot
- * prevent a child or the hub from starting. Methods that compute owners propagate
+ * coordinator. A failure in a method that has a safe fallback is logged, so that it
+ * cannot prevent a child or the hub from starting. Methods that compute owners propagate
  * failures to the caller.
  */
 record GuardedStrategies(EffectiveSettings settings) implements DistributionStrategy, RedundancyStrategy {
@@ -68,7 +68,8 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
 
     @Override
     public @Nullable LoadSampling loadSampling() {
-        return LOAD.ask(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty()).orElse(null);
+        return LOAD.ask(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty())
+            .orElse(null);
     }
 
     @Override

@@ -68,8 +68,6 @@ public final class HubLifecycle
 
     private @Nullable ApplicationContext context;
 
-    
-
     private volatile boolean running;
 
     private volatile boolean paused;
@@ -85,9 +83,8 @@ public final class HubLifecycle
      * @param shutdownTimeout longest time for handing the children over
      * @param summary what to log of the hub once it has started
      */
-    public HubLifecycle(LocalHub hub, ProcessHubOperations operations, 
-            @Nullable RegistryStore store, ChildSources sources, Duration startupTimeout, Duration shutdownTimeout,
-            Supplier<String> summary) {
+    public HubLifecycle(LocalHub hub, ProcessHubOperations operations, @Nullable RegistryStore store,
+            ChildSources sources, Duration startupTimeout, Duration shutdownTimeout, Supplier<String> summary) {
         this.hub = hub;
         this.operations = operations;
         this.sources = sources;
@@ -161,8 +158,8 @@ public final class HubLifecycle
     }
 
     ChildSources sources() {
-return this.sources;
-}
+        return this.sources;
+    }
 
     private void takeChildren() {
         this.switching.lock();
@@ -276,18 +273,14 @@ return this.sources;
         try {
             if (this.running) {
                 this.running = false;
-this.sources.end();
-apart(this.hub::stop);
+                this.sources.end();
+                apart(this.hub::stop);
             }
         }
         finally {
             this.switching.unlock();
         }
     }
-
-    
-
-    
 
     /** What a hub does within a time. */
     private interface Step {

@@ -128,7 +128,7 @@ final class HubRun {
 
     private final LeaseEnd lease;
 
-private @Nullable LoadMeter loadMeter;
+    private @Nullable LoadMeter loadMeter;
 
     /**
      * Life that has not begun.
@@ -155,9 +155,9 @@ private @Nullable LoadMeter loadMeter;
         this.self = self;
         this.coordinator = new HubCoordinator(settings, this.self, this.view, listener::wants, firstNumber);
         GuardedStrategies strategies = new GuardedStrategies(this.coordinator.agreement());
-this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
+        this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
         this.gate = new Gate(this.hubId, self.id(), this.coordinator);
-        
+
         this.wishes = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate, cluster,
                 this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
@@ -182,19 +182,21 @@ this.ownership = new Ownership(strategies, strategies, this.view, this.coordinat
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
                 () -> this.calls.isQuiet() && cluster.isIdle());
-        
-        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, this.requests, this::drained, listener,
-                this.threads, new CheckpointCleaner(states.store(), types, this.view), this::post);
+
+        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, this.requests,
+                this::drained, listener, this.threads, new CheckpointCleaner(states.store(), types, this.view),
+                this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
-updateQuorumGuard(guard);
+            updateQuorumGuard(guard);
             performer.performAll(effects);
         }, clock);
-        
+
     }
 
     /**
-     * Pass the required quorum size to the guard. An arbiter evicts missing members sooner
-     * than the guard would notice, so in that case the guard requires only one member.
+     * Pass the required quorum size to the guard. An arbiter evicts missing members
+     * sooner than the guard would notice, so in that case the guard requires only one
+     * member.
      */
     private void updateQuorumGuard(QuorumGuard guard) {
         int required = this.arbitrated ? 1 : this.coordinator.quorum().required();
@@ -239,11 +241,10 @@ updateQuorumGuard(guard);
     void start(@Nullable MemberId before, boolean waits, SourceRefreshes refreshes) throws InterruptedException {
         if (waits) {
             this.awaitingApplication.set(true);
-post(new CoordinatorInput.Cordon(true));
+            post(new CoordinatorInput.Cordon(true));
         }
         this.gate.open();
-        this.cluster
-            .open(new ClusterListener(refreshes));
+        this.cluster.open(new ClusterListener(refreshes));
         if (before != null) {
             // nobody else would tell it, and what that one held would wait for ten
             // seconds
@@ -339,8 +340,8 @@ post(new CoordinatorInput.Cordon(true));
     private void close() throws InterruptedException {
         this.gate.shut();
         if (this.loadMeter != null) {
-this.loadMeter.close();
-}
+            this.loadMeter.close();
+        }
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);
@@ -408,8 +409,6 @@ this.loadMeter.close();
     Requests requests() {
         return this.requests;
     }
-
-    
 
     OperatorCommandRouter wishes() {
         return this.wishes;

@@ -85,15 +85,14 @@ public final class LocalHub implements Hub {
         this.hubId = settings.hubId();
         this.json = types.json();
         this.cluster = cluster;
-        this.runs = (number) -> new HubRun(number, settings,
-                boot(settings, cluster, weight, labels, application), cluster, map, states, types, guard,
-                arbiter, listener, observer, execution);
+        this.runs = (number) -> new HubRun(number, settings, boot(settings, cluster, weight, labels, application),
+                cluster, map, states, types, guard, arbiter, listener, observer, execution);
         this.run = this.runs.apply(0);
         this.refreshes = new SourceRefreshes(this, cluster, this::sources);
     }
 
     /** Describe this member with a boot ID that has never been used. */
-private static Member boot(HubSettings settings, Cluster cluster, double weight, Map<String, String> labels,
+    private static Member boot(HubSettings settings, Cluster cluster, double weight, Map<String, String> labels,
             Member.Application application) {
         String address = cluster.address();
         boolean arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();

@@ -84,6 +84,4 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
         }
     }
 
-    
-
 }

@@ -60,8 +60,7 @@
  * <p>
  * <b>Strategies as others ask them</b>
  * <ul>
- * <li>{@link GuardedStrategies}:
- * beside the loop</li>
+ * <li>{@link GuardedStrategies}: beside the loop</li>
  * </ul>
  *
  * <p>

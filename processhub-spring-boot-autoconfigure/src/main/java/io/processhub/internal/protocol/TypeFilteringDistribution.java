@@ -86,8 +86,8 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
         List<Group> groups = groups(specs, members);
-        return isOfAll(groups, members) ? this.strategy.owners(specs, members, copies)
-                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), group.members(), copies), (spec) -> List.of());
+        return isOfAll(groups, members) ? this.strategy.owners(specs, members, copies) : perGroup(groups,
+                (group) -> this.strategy.owners(group.specs(), group.members(), copies), (spec) -> List.of());
     }
 
     @Override
@@ -95,7 +95,8 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         List<Member> members = context.members();
         List<Group> groups = groups(specs, members);
         return isOfAll(groups, members) ? this.strategy.owners(specs, context)
-                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), new Among(group.members(), context)), (spec) -> List.of());
+                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), new Among(group.members(), context)),
+                        (spec) -> List.of());
     }
 
     @Override
@@ -106,11 +107,12 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
             return this.strategy.refusals(specs, context);
         }
         return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), new Among(group.members(), context)),
- (spec) -> "no member that takes children has its type '" + spec.type() + "'");
+                (spec) -> "no member that takes children has its type '" + spec.type() + "'");
     }
 
     /** Call the strategy for each group that has members; strategies may rely on that. */
-    private static <T> Map<ChildKey, T> perGroup(List<Group> groups, Function<Group, Map<ChildKey, T>> call, Function<ChildSpec, T> withoutMembers) {
+    private static <T> Map<ChildKey, T> perGroup(List<Group> groups, Function<Group, Map<ChildKey, T>> call,
+            Function<ChildSpec, T> withoutMembers) {
         Map<ChildKey, T> results = new LinkedHashMap<>();
         for (Group group : groups) {
             if (group.members().isEmpty()) {

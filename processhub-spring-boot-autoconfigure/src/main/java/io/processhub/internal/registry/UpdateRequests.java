@@ -144,8 +144,9 @@ public final class UpdateRequests {
         if (row == null || row.isRemoved()) {
             return new ChildError.NotFound(wanted.key());
         }
-        return row.spec().type().equals(wanted.type()) ? null : new ChildError.Refused(wanted.key(), "the type cannot be changed from "
-        + row.spec().type() + " to " + wanted.type() + "; stop the child and start it with the new type");
+        return row.spec().type().equals(wanted.type()) ? null
+                : new ChildError.Refused(wanted.key(), "the type cannot be changed from " + row.spec().type() + " to "
+                        + wanted.type() + "; stop the child and start it with the new type");
     }
 
     /** Fail the change that the durable store has rejected. The child is unchanged. */

@@ -3,10 +3,10 @@
  * lookup reads. This package sends commands to the registry map and keeps the views
  * consistent even if updates are lost. Start reading at {@link Registry}.
  * <p>
- * <b>Any member may change a record</b> with a {@link
- * io.processhub.internal.protocol.RegistryCommand}. The map executes the command on the
- * node that stores the record. It does not check the sender: each command states its own
- * preconditions.
+ * <b>Any member may change a record</b> with a
+ * {@link io.processhub.internal.protocol.RegistryCommand}. The map executes the command
+ * on the node that stores the record. It does not check the sender: each command states
+ * its own preconditions.
  * <ul>
  * <li>The member that executes a start, usually the owner, creates the record if there is
  * none or only a tombstone. A failed start is withdrawn by its ID.</li>

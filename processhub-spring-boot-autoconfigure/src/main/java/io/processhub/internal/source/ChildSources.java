@@ -42,7 +42,7 @@ public final class ChildSources implements HubListener {
 
     private @Nullable FirstStart firstStart;
 
-private volatile List<SourceLoop> loops = List.of();
+    private volatile List<SourceLoop> loops = List.of();
 
     /**
      * Sources that nobody asks yet.

@@ -157,8 +157,6 @@ public final class FirstStart {
         result.errors().stream().filter((error) -> !SourceLoop.isTransient(error)).forEach(this::take);
     }
 
-    
-
     private void take(ChildError error) {
         this.open.remove(error.key());
         if (error instanceof ChildError.AlreadyExists) {

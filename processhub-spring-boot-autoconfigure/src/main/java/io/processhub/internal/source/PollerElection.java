@@ -41,8 +41,6 @@ final class PollerElection {
         return pollers;
     }
 
-    
-
     /**
      * For the configuration: up to the eldest member of its newest version. What is
      * missing was started with each member.

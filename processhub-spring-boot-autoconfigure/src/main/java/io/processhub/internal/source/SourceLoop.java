@@ -315,9 +315,12 @@ final class SourceLoop {
             .orElse(Outcome.APPLIED);
     }
 
-    /** Return whether the outcome for a child is still open, so that a retry may succeed. */
+    /**
+     * Return whether the outcome for a child is still open, so that a retry may succeed.
+     */
     static boolean isTransient(ChildError error) {
-        return error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum || error instanceof ChildError.NotStored;
+        return error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum
+                || error instanceof ChildError.NotStored;
     }
 
     /** What may be stopped of the children that are not named any more. */

@@ -109,7 +109,8 @@ class ChildLifeTest {
             .orThrow();
         await().until(() -> claim("hasty1").incarnation() > 2);
         assertThat(claim("hasty1").error()).contains("its run method returned", "transient");
-        assertThat(output.toString().lines().filter((line) -> line.contains("returned from its run method immediately")))
+        assertThat(
+                output.toString().lines().filter((line) -> line.contains("returned from its run method immediately")))
             .hasSize(1);
         hub.stopAll(List.of("hasty1", "hasty2")).join().orThrow();
     }

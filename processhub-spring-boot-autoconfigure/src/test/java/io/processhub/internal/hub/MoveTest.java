@@ -100,7 +100,8 @@ class MoveTest {
         MemberId holder = holder(first, "t0");
         assertThatThrownBy(() -> move(first, "nobody", first.id())).hasCauseInstanceOf(ChildMoveException.class)
             .hasMessageContaining("child 'nobody' was not moved: the child does not exist");
-        assertThatThrownBy(() -> move(first, "t0", holder)).hasMessageContaining("the child is already on member " + holder);
+        assertThatThrownBy(() -> move(first, "t0", holder))
+            .hasMessageContaining("the child is already on member " + holder);
         assertThatThrownBy(() -> move(first, "t0", new MemberId("elsewhere")))
             .hasMessageContaining("member elsewhere is unknown or not accepting children")
             .hasMessageContaining(members.getLast().id().value());
