@@ -34,8 +34,10 @@ class PropertiesTest {
     private static final String HEAD = """
             # All properties
 
-            `PropertiesTest` writes this page from the configuration metadata, which editors show too: change the Javadoc of the
-            properties, not this page. [Configuration](configuration.md) explains what belongs together.
+            This page lists every configuration property. [Configuration](configuration.md) explains how they work together.
+
+            `PropertiesTest` generates this page from the configuration metadata, which IDEs also display. To change a description,
+            edit the Javadoc of the property or `additional-spring-configuration-metadata.json`, not this page.
             """;
 
     @Test
@@ -44,7 +46,7 @@ class PropertiesTest {
         if (System.getenv("CI") == null) {
             Files.writeString(PAGE, page);
         }
-        assertThat(Snippet.read(PAGE)).as("docs/properties.md: run PropertiesTest at home, and commit what it writes")
+        assertThat(Snippet.read(PAGE)).as("docs/properties.md: run PropertiesTest locally and commit the result")
             .isEqualTo(page);
     }
 
@@ -63,7 +65,7 @@ class PropertiesTest {
             .collect(Collectors.toMap(PropertiesTest::name, PropertiesTest::choices, (one, other) -> one));
         return HEAD + groups.entrySet()
             .stream()
-            .map((group) -> "\n## " + group.getKey() + "\n\n| property | default | |\n|---|---|---|\n"
+            .map((group) -> "\n## " + group.getKey() + "\n\n| Property | Default | Description |\n|---|---|---|\n"
                     + group.getValue()
                         .stream()
                         .map((property) -> row(property, choices.getOrDefault(name(property), "")))

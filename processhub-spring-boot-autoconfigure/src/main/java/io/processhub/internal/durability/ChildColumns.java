@@ -20,26 +20,27 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * How a row of the registry stands in the table of children. Arguments have a column of
- * their own, as the caller's JSON; what else a spec says is JSON too, so that a spec may
- * learn to say more without another column.
+ * Maps a registry record to a row of the child table. The arguments have their own
+ * column, which holds the caller's JSON. The remaining options of the spec are stored as
+ * JSON too, so that new options do not require new columns.
  *
- * @param hubId which hub
+ * @param hubId the ID of the hub
  */
 public record ChildColumns(String hubId) {
 
     /**
-     * Rows of one epoch that should run say the same; one that has come back begins to
-     * count its versions anew.
+     * A row that is not a tombstone can be replaced by any row of the same epoch,
+     * regardless of version. Such rows have the same content, and the versions of a
+     * restored record start again from the beginning.
      */
     private static final String REPLACEABLE = "removed_at = 0";
 
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
-     * What a spec says besides key, type and arguments.
+     * The parts of a spec other than its key, type and arguments.
      *
-     * @param revision of the spec; missing in rows of children that were never changed
+     * @param revision the revision of the spec; absent if the child was never updated
      */
     private record Options(Set<String> tags, Map<String, String> metadata, @Nullable RestartPolicy restart,
             Duration shutdown, Placement placement, @Nullable Long revision) {
@@ -60,7 +61,7 @@ public record ChildColumns(String hubId) {
         return new Columns(table, List.of("hub_id", "bucket", "child_key"), types, REPLACEABLE);
     }
 
-    /** Sets all columns in their order. */
+    /** Set the parameters for all columns, in column order. */
     public void set(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
         ChildSpec spec = row.spec();
         statement.setString(1, this.hubId);
@@ -76,7 +77,7 @@ public record ChildColumns(String hubId) {
         statement.setLong(10, row.removedAt());
     }
 
-    /** Sets the parameters of {@link #forget}. */
+    /** Set the parameters of the {@link #forget} statement. */
     public void setForgotten(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
         statement.setString(1, this.hubId);
         statement.setInt(2, bucket);
@@ -86,7 +87,7 @@ public record ChildColumns(String hubId) {
         statement.setLong(6, row.version());
     }
 
-    /** Statement that forgets a row unless a newer one has taken its place. */
+    /** Return the statement that deletes a row unless a newer row has replaced it. */
     public static String forget(String table) {
         return "delete from " + table
                 + " where hub_id = ? and bucket = ? and child_key = ? and (epoch < ? or epoch = ? and version <= ?)";

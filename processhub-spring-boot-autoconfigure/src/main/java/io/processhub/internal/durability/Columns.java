@@ -6,26 +6,26 @@ import java.util.SequencedMap;
 import java.util.stream.Collectors;
 
 /**
- * Columns of a table whose rows have an epoch and a version.
+ * The columns of a table whose rows have an epoch and a version.
  *
- * @param table its name
- * @param keys columns of its primary key
- * @param types all columns with their types, without lengths: a cast to a length cuts off
- * what is longer
- * @param replaceable condition under which a row gives way to any other of its epoch; it
- * begins with a column
+ * @param table the table name
+ * @param keys the primary key columns
+ * @param types all columns with their types, which omit lengths because a cast to a
+ * length would truncate longer values
+ * @param replaceable the condition under which any row of the same epoch may replace a
+ * stored row; it must start with a column name
  */
 public record Columns(String table, List<String> keys, SequencedMap<String, String> types, String replaceable) {
 
     /**
-     * All columns, separated by commas.
-     * @param form what to make of one; its name and its type are the arguments
+     * Return all columns as a comma-separated list.
+     * @param form the format of each column, with its name and type as arguments
      */
     String each(String form) {
         return this.types.entrySet().stream().map((column) -> format(form, column)).collect(Collectors.joining(", "));
     }
 
-    /** All columns that are no keys, separated by commas. */
+    /** Return the non-key columns as a comma-separated list. */
     String others(String form) {
         return this.types.entrySet()
             .stream()

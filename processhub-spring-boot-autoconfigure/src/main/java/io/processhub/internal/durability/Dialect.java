@@ -14,12 +14,12 @@ import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.transaction.TransactionDefinition;
 
 /**
- * Databases that are supported: what differs between them is how a row is inserted or, if
- * it is there, replaced.
+ * The supported databases. They differ mainly in the syntax for inserting or replacing a
+ * row (upsert).
  */
 public enum Dialect {
 
-    /** H2, in memory, in a file, or a server. */
+    /** H2, in in-memory, file or server mode. */
     H2("H2", "cast(extract(epoch from current_timestamp) * 1000 as bigint)", """
             merge into ${table} t using (values (${casts})) s (${columns})
                on ${same}
@@ -27,9 +27,10 @@ public enum Dialect {
             when not matched then insert (${columns}) values (${columns-of-s})"""),
 
     /**
-     * PostgreSQL 9.5 or later, and what calls itself so. With {@code values} the driver
-     * may make one statement of many, if it is told to rewrite batches, and then nobody
-     * knows which of them had a newer row.
+     * PostgreSQL 9.5 or later, and databases that report that product name. The statement
+     * uses {@code select} instead of {@code values}: a driver that is configured to
+     * rewrite batches could otherwise merge the statements, and the update counts would
+     * no longer show which rows were rejected.
      */
     POSTGRESQL("PostgreSQL", "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)", """
             insert into ${table} as t (${columns}) select ${marks}
@@ -66,9 +67,9 @@ public enum Dialect {
     }
 
     /**
-     * The one of a database.
-     * @throws UnsupportedDatabaseException if it is none of these
-     * @throws IllegalStateException if it does not answer
+     * Detect the dialect of a database.
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws IllegalStateException if the database cannot be reached
      */
     public static Dialect of(DataSource database) {
         try {
@@ -95,7 +96,7 @@ public enum Dialect {
         return Arrays.stream(values()).map((dialect) -> dialect.product).collect(Collectors.joining(" or "));
     }
 
-    /** What the clock of the database says, in milliseconds since 1970. */
+    /** Return the SQL expression for the database's time, in milliseconds since 1970. */
     String millis() {
         return this.millis;
     }
@@ -110,21 +111,21 @@ public enum Dialect {
     }
 
     /**
-     * How transactions are kept apart. MySQL would lock more than the rows that are
-     * written; others stay as they are, since Spring asks PostgreSQL by a statement of
-     * its own, each time.
+     * Return the transaction isolation level. With its default level, MySQL would lock
+     * more than the written rows. Other databases use their default, because Spring would
+     * query PostgreSQL's current level with an extra statement in every transaction.
      */
     int isolation() {
         return (this == MYSQL || this == MARIADB) ? TransactionDefinition.ISOLATION_READ_COMMITTED
                 : TransactionDefinition.ISOLATION_DEFAULT;
     }
 
-    /** Where the script stands that makes the tables. */
+    /** Return the name of the script that creates the tables for children and state. */
     public String script() {
         return "schema-" + family() + ".sql";
     }
 
-    /** Where the script stands that makes the table of the arbiter. */
+    /** Return the name of the script that creates the arbiter's table. */
     public String arbiterScript() {
         return "arbiter-" + family() + ".sql";
     }
@@ -134,8 +135,8 @@ public enum Dialect {
     }
 
     /**
-     * Statement that inserts a row, or replaces the one with the same keys if it is not
-     * newer. Its parameters are the columns in their order.
+     * Return the statement that inserts a row, or replaces the row with the same key
+     * unless that row is newer. Its parameters are the columns, in column order.
      */
     public String replace(Columns columns) {
         String newest = (this == POSTGRESQL) ? "excluded" : "s";

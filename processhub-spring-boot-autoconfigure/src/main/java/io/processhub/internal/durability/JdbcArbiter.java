@@ -28,13 +28,13 @@ import io.processhub.internal.runtime.Arbiter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a database say who votes: one row for each hub, and one connection that is kept, so
- * that no pool that is exhausted can delay an answer. Each change is one statement that
- * names the ruling it replaces. May be used from any thread, by one at a time.
- *
+ * An {@link Arbiter} that stores the voters in a database, with one row per hub. It holds
+ * on to one connection, so that an exhausted pool cannot delay a response. Each change is
+ * a single compare-and-set statement on the record's number. It may be used from any
+ * thread, but by only one thread at a time.
  * <p>
- * The column {@code seen} is positive once a voter has confirmed the ruling. It is 0 or 1
- * if the outage time applies; otherwise its magnitude is the ruling's timeout in
+ * The column {@code seen} is positive once a voter has confirmed the record. It is 0 or 1
+ * if the outage time applies; otherwise its magnitude is the record's timeout in
  * milliseconds. Earlier versions read every value but 1 as unconfirmed and overwrite it
  * with 0 or 1, both of which only make other members wait longer.
  */
@@ -53,9 +53,9 @@ public final class JdbcArbiter implements Arbiter {
     private volatile @Nullable Dialect dialect;
 
     /**
-     * Arbiter of one hub. Does not ask the database anything yet.
-     * @param database gives connections that nobody else waits for
-     * @param limit how long an answer may take
+     * Create the arbiter of one hub, without accessing the database yet.
+     * @param database a data source whose connections no other component competes for
+     * @param limit the timeout of each request
      */
     public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit) {
         this.database = database;
@@ -78,7 +78,10 @@ public final class JdbcArbiter implements Arbiter {
         return answer;
     }
 
-    /** A database that hangs keeps its thread and its connection, not who asks it. */
+    /**
+     * Execute a request with a timeout. It runs on a separate thread, so that a hung
+     * database blocks only that thread and its connection.
+     */
     private @Nullable ArbiterRecord inTime(Effect.AskArbiter question) throws SQLException {
         AtomicReference<@Nullable Connection> used = new AtomicReference<>();
         CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
@@ -96,10 +99,10 @@ public final class JdbcArbiter implements Arbiter {
         catch (TimeoutException ex) {
             Connection hanging = used.getAndSet(null);
             if (hanging != null) {
-                // some drivers ask the database to end it, and wait for that
+                // Some drivers block while they ask the database to abort the connection.
                 Thread.ofVirtual().name("processhub-abort").start(() -> abort(hanging));
             }
-            throw new SQLException("no answer within " + this.limit.toMillis() + " ms", ex);
+            throw new SQLException("no response within " + this.limit.toMillis() + " ms", ex);
         }
         catch (ExecutionException ex) {
             throw (ex.getCause() instanceof SQLException failure) ? failure : new SQLException(ex.getCause());
@@ -115,14 +118,14 @@ public final class JdbcArbiter implements Arbiter {
             connection.abort(Runnable::run);
         }
         catch (SQLException ex) {
-            // it is broken already
+            // The connection is already broken.
         }
     }
 
     /**
-     * Uses the connection that is kept, or another one; keeps it if it is good, and
-     * closes it otherwise, however late that is: a database that was away has no room for
-     * more.
+     * Execute a request on the cached connection, or on a new one. The connection is
+     * cached again if the request succeeds in time. Otherwise it is closed, however late,
+     * so that abandoned connections do not exhaust a database that has just recovered.
      */
     private @Nullable ArbiterRecord decide(Effect.AskArbiter question, AtomicReference<@Nullable Connection> used)
             throws SQLException {
@@ -147,7 +150,7 @@ public final class JdbcArbiter implements Arbiter {
             connection.close();
         }
         catch (SQLException ex) {
-            // it is broken already
+            // The connection is already broken.
         }
     }
 
@@ -167,7 +170,9 @@ public final class JdbcArbiter implements Arbiter {
         return read(connection, now);
     }
 
-    /** Uses the given connection, because the pool may have no second one. */
+    /**
+     * Detect the dialect on the given connection, because the pool may not have another.
+     */
     private Dialect dialect(Connection connection) throws SQLException {
         Dialect known = this.dialect;
         if (known == null) {
@@ -177,7 +182,10 @@ public final class JdbcArbiter implements Arbiter {
         return known;
     }
 
-    /** Changes the timestamp even if the clock has stepped back to its last value. */
+    /**
+     * Confirm the record. The timestamp changes even if the database's clock has stepped
+     * back to the stored value.
+     */
     private void confirm(Connection connection, Effect.AskArbiter question, String now) throws SQLException {
         try (PreparedStatement statement = connection
             .prepareStatement("update " + this.table + " set seen = ?, confirmed_at = case when confirmed_at = " + now
@@ -205,7 +213,7 @@ public final class JdbcArbiter implements Arbiter {
             if (!isDuplicate(ex)) {
                 throw ex;
             }
-            // somebody else was quicker
+            // Another member inserted the row first.
         }
     }
 
@@ -254,7 +262,10 @@ public final class JdbcArbiter implements Arbiter {
         }
     }
 
-    /** Each voter in a line of its own, after the number of the ruling that let it in. */
+    /**
+     * Format the voters one per line, each preceded by the number of the record that
+     * added it.
+     */
     private static String text(VoterSet electorate) {
         StringBuilder text = new StringBuilder();
         electorate.voters()
@@ -267,7 +278,7 @@ public final class JdbcArbiter implements Arbiter {
 
     private static SequencedMap<MemberId, Term> voters(@Nullable String text) {
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
-        // Oracle and its like make no difference between no text and an empty one
+        // Some databases, such as Oracle, store an empty string as null.
         String lines = (text == null) ? "" : text;
         lines.lines().forEach((line) -> {
             int end = line.indexOf(' ');

@@ -27,17 +27,19 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 
 /**
- * Transactions that end in time. A database that is down may keep who asks for a
- * connection for half a minute, and one that hangs for ever; who waits for us must not.
- * What took too long is rolled back, whenever it comes that far: it was refused, and
- * stays so. After a failure the next calls are refused at once for a moment, so that they
- * do not queue up behind it. May be used from any thread.
+ * Runs transactions with a hard timeout. Obtaining a connection from a database that is
+ * down can block for half a minute, and a hung database can block indefinitely, but
+ * callers must not wait that long.
+ * <p>
+ * A transaction that has timed out is rolled back when its work eventually finishes,
+ * because it has already been reported as rejected. After an outage is detected, calls
+ * fail fast for a short time so that they do not queue up. This class is thread-safe.
  */
 public final class TimedTransactions {
 
     private static final Logger log = EscapingLogger.of(TimedTransactions.class);
 
-    private static final String REFUSAL = "the database of processhub.durability does not take it, ";
+    private static final String REFUSAL = "The processhub.durability database operation failed: ";
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -80,8 +82,8 @@ public final class TimedTransactions {
     }
 
     /**
-     * Reads something.
-     * @throws NotStoredException if that fails
+     * Run a read transaction.
+     * @throws NotStoredException if it fails
      */
     public <T> T read(Supplier<T> work) {
         try {
@@ -93,9 +95,9 @@ public final class TimedTransactions {
     }
 
     /**
-     * Writes something.
-     * @throws NotStoredException if surely nothing was changed
-     * @throws IllegalStateException if the database does not say whether it was
+     * Run a write transaction.
+     * @throws NotStoredException if it failed and definitely changed nothing
+     * @throws IllegalStateException if the outcome of the commit is unknown
      */
     public void write(Runnable work) {
         call(() -> {
@@ -158,13 +160,13 @@ public final class TimedTransactions {
         return done;
     }
 
-    /** If the connection is broken, the database does it by itself. */
+    /** Roll back. If the connection is broken, the database rolls back on its own. */
     private void rollBack(TransactionStatus transaction) {
         try {
             this.transactions.rollback(transaction);
         }
         catch (TransactionException ex) {
-            log.debug("no rollback", ex);
+            log.debug("Failed to roll back the transaction", ex);
         }
     }
 
@@ -174,7 +176,7 @@ public final class TimedTransactions {
         }
         catch (TimeoutException ex) {
             if (stage.compareAndSet(Stage.OPEN, Stage.GIVEN_UP)) {
-                throw outage("no answer within " + this.limit.toMillis() + " ms");
+                throw outage("no response within " + this.limit.toMillis() + " ms");
             }
             return awaitCommit(answer);
         }
@@ -212,7 +214,7 @@ public final class TimedTransactions {
         return isOutage(cause) ? outage(reason) : new NotStoredException(REFUSAL + reason);
     }
 
-    /** Whether the next call would probably fail too. */
+    /** Return whether the next call would probably fail too. */
     private static boolean isOutage(Throwable failure) {
         return failure instanceof TransactionException || failure instanceof NonTransientDataAccessResourceException
                 || failure instanceof TransientDataAccessException || failure instanceof RecoverableDataAccessException;
@@ -226,7 +228,7 @@ public final class TimedTransactions {
 
     private static IllegalStateException unknown(String reason) {
         return new IllegalStateException(
-                "the database of processhub.durability does not say whether it was written, " + reason);
+                "The outcome of a write to the processhub.durability database is unknown: " + reason);
     }
 
 }

@@ -1,42 +1,24 @@
 /**
- * <b>What outlives all members?</b> Children and their states, in the database of the
- * application. Tables of every released version are read.
- *
+ * JDBC support for persisting children and their state in the application's database, so
+ * that they survive a restart of all members, and for using that database as the arbiter
+ * ({@link JdbcArbiter}). The stores that build on this package are {@link
+ * io.processhub.durability.JdbcRegistryStore} and {@link
+ * io.processhub.durability.JdbcStates}. Tables written by any released version remain
+ * readable.
  * <p>
- * <b>Stores</b>
+ * Design decisions:
  * <ul>
- * <li>{@link JdbcRegistryStore}, {@link ChildColumns}: what should run</li>
- * <li>{@link JdbcStates}: checkpoints</li>
- * </ul>
- *
- * <p>
- * <b>Who votes</b>
- * <ul>
- * <li>{@link JdbcArbiter}: one row for each hub</li>
- * </ul>
- *
- * <p>
- * <b>The database</b>
- * <ul>
- * <li>{@link DurableTables}: its tables</li>
- * <li>{@link Dialect}, {@link Columns}: how a row is replaced</li>
- * <li>{@link TimedTransactions}: what takes too long is given up</li>
- * <li>{@link UnsupportedDatabaseException}: which one it must be</li>
- * </ul>
- *
- * <p>
- * <b>Why it is so</b>
- * <ul>
- * <li>Starts and stops are written before they are answered. What is written behind is
- * lost when all members end at once.</li>
- * <li>Takeovers, moves and restarts need no database, so an outage stops none of them.
- * Epochs are stored in steps of 1,024, and go on above the step after a restart of all
- * members.</li>
- * <li>Claims are not stored: members of an earlier life never return.</li>
- * <li>A split network has one database and two maps. A row replaces another one only if
- * it is not older.</li>
- * <li>Of a commit whose answer is lost nobody knows the outcome, and the caller is told
- * just that.</li>
+ * <li>Starts and stops are persisted before they are acknowledged, because write-behind
+ * data is lost when all members fail at once.</li>
+ * <li>Takeovers, moves and restarts do not need the database, so an outage does not block
+ * them. Epochs are persisted in blocks of 1,024, and continue above the stored block
+ * after a restart of all members.</li>
+ * <li>Claims are not persisted, because the members that held them never return after a
+ * restart of the whole cluster.</li>
+ * <li>During a network partition, two maps write to the same database. A row therefore
+ * replaces a stored row only if it is not older.</li>
+ * <li>If the response to a commit is lost, the outcome is unknown and is reported to the
+ * caller as unknown.</li>
  * </ul>
  */
 @NullMarked

@@ -8,8 +8,8 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
 /**
- * Gives constants of an enum the names that they have in the code if several of them look
- * the same as text, which is what they are written as otherwise.
+ * Serializes the constants of an enum by name if several of them have the same {@code
+ * toString()} value, which Jackson uses by default.
  */
 final class AmbiguousConstants extends NopAnnotationIntrospector {
 

@@ -8,28 +8,28 @@ import java.util.Set;
 import org.springframework.core.ResolvableType;
 
 /**
- * Types as a class means them: the {@code A} of an interface is what the class, or one
- * that it extends, puts in its place.
+ * Resolves generic types. A type variable of an interface is replaced by the type
+ * argument that the implementing class or one of its superclasses supplies.
  */
 public final class DeclaredTypes {
 
-    /** A type may be declared by itself, as that of enums is. */
+    /** Limits the depth for recursive type bounds, such as that of {@link Enum}. */
     private static final int DEEPEST = 10;
 
     private DeclaredTypes() {
     }
 
-    /** What a type stands for, with all that it is made of; {@link Object} if unknown. */
+    /** Resolve a type and all of its type arguments, falling back to {@link Object}. */
     public static Type of(ResolvableType type) {
         return of(type, 0);
     }
 
-    /** The same for what a member of a class or interface declares. */
+    /** Resolve a type that is declared by a member of the given class or interface. */
     public static Type of(Type declared, ResolvableType owner) {
         return of(ResolvableType.forType(declared, owner));
     }
 
-    /** All interfaces of a class, also those that others of them extend. */
+    /** Return all interfaces of a class, including their superinterfaces. */
     public static Set<Class<?>> interfaces(Class<?> type) {
         Set<Class<?>> found = new LinkedHashSet<>();
         for (Class<?> part = type; part != null; part = part.getSuperclass()) {

@@ -6,14 +6,15 @@ import java.lang.reflect.Type;
 import io.processhub.StateSerializer;
 
 /**
- * States as JSON: records, {@code java.time}, and whatever else Jackson knows. Ignores
- * what a state of another version of the application has in addition.
+ * Serializes state as JSON. Supports records, {@code java.time} and all other types that
+ * Jackson supports. Unknown properties are ignored, because the state may come from
+ * another version of the application.
  */
 public final class JsonStateSerializer implements StateSerializer {
 
     private final ValueJson json;
 
-    /** Serializer that knows no modules of an application. */
+    /** Create a serializer without any of the application's Jackson modules. */
     public JsonStateSerializer() {
         this(ValueJson.PLAIN);
     }
@@ -22,7 +23,10 @@ public final class JsonStateSerializer implements StateSerializer {
         this.json = json;
     }
 
-    /** Jackson looks at a type when it is used first, for some tenths of a second. */
+    /**
+     * Introspect the type in advance, which takes Jackson a few tenths of a second on
+     * first use.
+     */
     @Override
     public void prepare(Type type) {
         this.json.prepare(type);

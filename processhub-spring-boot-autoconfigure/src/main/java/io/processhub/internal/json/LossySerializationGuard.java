@@ -35,8 +35,8 @@ import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
- * Refuses objects that have something in them of which nothing would arrive. Jackson
- * writes and reads them as empty ones.
+ * Rejects objects that would lose all of their data in a JSON round trip. By default,
+ * Jackson silently writes and reads them as empty objects.
  */
 final class LossySerializationGuard {
 
@@ -44,7 +44,8 @@ final class LossySerializationGuard {
     }
 
     /**
-     * What would be lost; empty if a class has nothing of its own, or wants to lose it.
+     * Return the fields that could be lost: those that are not static, transient or
+     * explicitly ignored.
      */
     private static List<Field> of(Class<?> type) {
         List<Field> fields = new ArrayList<>();
@@ -61,7 +62,10 @@ final class LossySerializationGuard {
         return of(type).stream().map(Field::getName).toList();
     }
 
-    /** Whether an object is as a new one, which is what would arrive. */
+    /**
+     * Return whether an object has the same field values as a new instance, in which case
+     * nothing is lost.
+     */
     private static boolean isAsNew(Object value) {
         try {
             Constructor<?> constructor = value.getClass().getDeclaredConstructor();
@@ -80,7 +84,7 @@ final class LossySerializationGuard {
         }
     }
 
-    /** Objects without getters. */
+    /** Guards the serialization of objects that have no getters. */
     static final class Writing extends ValueSerializerModifier {
 
         private static final long serialVersionUID = 1L;
@@ -94,14 +98,14 @@ final class LossySerializationGuard {
 
     }
 
-    /** Objects that can be made, and not given anything. */
+    /** Guards the deserialization of objects that can be created but not populated. */
     static final class Reading extends ValueDeserializerModifier {
 
         private static final long serialVersionUID = 1L;
 
         /**
-         * What a class shows of a final collection of its own is put into that. Others
-         * are computed, and need nothing.
+         * Populate a getter-only collection in place if a field backs it. Other
+         * getter-only properties are computed, so they are ignored.
          */
         @Override
         public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier description,
@@ -153,7 +157,7 @@ final class LossySerializationGuard {
                 return;
             }
             context.reportBadDefinition(this.type,
-                    this.type.getName() + " would arrive empty: nothing shows its fields " + names(this.type)
+                    this.type.getName() + " would lose its data: Jackson cannot read its fields " + names(this.type)
                             + " (expected: a record, or a class with getters)");
         }
 
@@ -165,14 +169,15 @@ final class LossySerializationGuard {
 
     }
 
-    /**
-     * A collection that an object has from the beginning, perhaps with something in it.
-     */
+    /** A getter-only collection property, which may already contain default elements. */
     private static final class Content extends SettableBeanProperty.Delegating {
 
         private static final long serialVersionUID = 1L;
 
-        /** Whether nothing else of the object would arrive. */
+        /**
+         * Whether the object has no settable properties, so that nothing else is
+         * restored.
+         */
         private final boolean alone;
 
         Content(SettableBeanProperty property, boolean alone) {
@@ -192,7 +197,7 @@ final class LossySerializationGuard {
             boolean isCopy = there != getMember().getValue(owner);
             if (content != null && (isCopy || !isFilled(there, content)) && this.alone) {
                 context.reportBadDefinition(getType(),
-                        owner.getClass().getName() + " would arrive empty: nothing sets its fields "
+                        owner.getClass().getName() + " would lose its data: Jackson cannot set its fields "
                                 + names(owner.getClass()) + " (expected: a record, or a class with setters"
                                 + " or a constructor that Jackson knows how to call)");
             }
@@ -224,7 +229,10 @@ final class LossySerializationGuard {
 
     }
 
-    /** Text and such may be all that a class needs. */
+    /**
+     * Rejects a JSON object that has properties. Scalars are allowed, because the class
+     * may be created from a single value.
+     */
     private static final class EmptyOnly extends ValueDeserializer<Object> {
 
         private final Class<?> type;
@@ -246,7 +254,7 @@ final class LossySerializationGuard {
             boolean something = parser.isExpectedStartObjectToken() && parser.nextToken() == JsonToken.PROPERTY_NAME;
             return something
                     ? context.reportBadDefinition(this.type,
-                            this.type.getName() + " would arrive empty: nothing sets its fields " + names(this.type)
+                            this.type.getName() + " would lose its data: Jackson cannot set its fields " + names(this.type)
                                     + " (expected: a record, or a class with setters"
                                     + " or a constructor that Jackson knows how to call)")
                     : this.bean.deserialize(parser, context);

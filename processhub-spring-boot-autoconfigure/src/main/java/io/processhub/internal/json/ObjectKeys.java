@@ -29,9 +29,10 @@ import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
- * Records and other objects as keys of maps. Jackson writes what their {@code toString}
- * says, and makes an object of that text. Where this is not the same object, as with a
- * record that says {@code Isin[code=x]}, the key is JSON within its text.
+ * Supports records and other objects as map keys. By default, Jackson writes a key's
+ * {@code toString()} value and creates the key from that string. If this would not
+ * produce an equal key, as for a record that prints {@code Isin[code=x]}, the key is
+ * written as JSON inside the string instead.
  */
 final class ObjectKeys extends SimpleModule {
 
@@ -61,7 +62,7 @@ final class ObjectKeys extends SimpleModule {
 
     }
 
-    /** Those of the JDK, and constants, have a text that says all. */
+    /** Exclude JDK types and enums, whose string form is sufficient. */
     private static boolean isObject(JavaType type) {
         return !type.isEnumType() && !type.isContainerType() && !type.isReferenceType() && !type.isPrimitive()
                 && !type.getRawClass().getName().startsWith("java.");
@@ -76,7 +77,10 @@ final class ObjectKeys extends SimpleModule {
             this.ofText = ofText(type);
         }
 
-        /** Jackson reads a key by it, if there is one. */
+        /**
+         * Return the constructor or factory method with which Jackson reads a key, if
+         * any.
+         */
         private static @Nullable Executable ofText(Class<?> type) {
             Stream<Method> factories = Arrays.stream(type.getDeclaredMethods())
                 .filter((method) -> Modifier.isStatic(method.getModifiers()) && method.getReturnType() == type
@@ -147,7 +151,7 @@ final class ObjectKeys extends SimpleModule {
             KeyDeserializer ofText = JDKKeyDeserializers.findStringBasedKeyDeserializer(context, this.type);
             return (ofText != null) ? ofText.deserializeKey(key, context)
                     : context.handleWeirdKey(this.type.getRawClass(), key,
-                            "its class has no constructor that takes this text (expected: one, or @JsonKey)");
+                            "its class has no constructor that accepts this string (expected: a String constructor, or @JsonKey)");
         }
 
     }

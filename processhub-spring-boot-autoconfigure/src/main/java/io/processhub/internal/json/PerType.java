@@ -8,9 +8,10 @@ import java.util.function.Function;
 import org.springframework.core.ResolvableType;
 
 /**
- * Something that is found out once for each type, and forgotten with its class.
+ * Caches one value for each generic type. The value is released when the class is
+ * unloaded.
  *
- * @param <T> what is found out
+ * @param <T> the type of the cached values
  */
 public final class PerType<T> {
 

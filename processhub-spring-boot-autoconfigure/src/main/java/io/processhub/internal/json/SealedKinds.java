@@ -23,8 +23,9 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Lets values of a sealed type say of which kind they are, although it has no annotation:
- * all kinds are known. What carries any of Jackson's annotations is left as it is.
+ * Adds a type ID to the JSON of sealed types without requiring annotations, which is
+ * possible because all their subtypes are known. Types that have any Jackson annotation
+ * are not affected.
  */
 public final class SealedKinds extends NopAnnotationIntrospector {
 
@@ -53,14 +54,14 @@ public final class SealedKinds extends NopAnnotationIntrospector {
 
     };
 
-    /** The sealed type as which a value is written if nothing else is known of it. */
+    /** Return the sealed supertype as which a value is written if no type is declared. */
     static @Nullable Class<?> base(Class<?> type) {
         return BASES.get(type).orElse(null);
     }
 
     /**
-     * Of which kinds a value of this type may say that it is; empty if that is not our
-     * business.
+     * Return the valid type IDs of a sealed type, or an empty list if this class does not
+     * handle the type.
      */
     public static List<String> names(Class<?> type) {
         return isOpenQuestion(type)
@@ -75,7 +76,7 @@ public final class SealedKinds extends NopAnnotationIntrospector {
                 ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedKinds::kinds) : Stream.of(type);
     }
 
-    /** The only kind that has a constant of this name; null if there is none. */
+    /** Return the only enum subtype that has a constant of this name, or {@code null}. */
     static @Nullable Class<?> ofConstant(Class<?> type, @Nullable String name) {
         List<Class<?>> found = !isOpenQuestion(type) ? List.of()
                 : kinds(type)
@@ -86,7 +87,7 @@ public final class SealedKinds extends NopAnnotationIntrospector {
         return (found.size() == 1) ? found.getFirst() : null;
     }
 
-    /** Whether something in a collection, or further within, says of which kind it is. */
+    /** Return whether any element, at any depth, is written with a type ID. */
     static boolean areIn(Collection<?> values) {
         return values.stream().anyMatch((value) -> switch (value) {
             case null -> false;
@@ -96,7 +97,7 @@ public final class SealedKinds extends NopAnnotationIntrospector {
         });
     }
 
-    /** Whoever reads one as nothing but this kind need not be told. */
+    /** Ignore the type ID when a value is read directly as its concrete type. */
     @Override
     public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
         return (annotated instanceof AnnotatedClass && base(annotated.getRawType()) != null)
@@ -124,7 +125,7 @@ public final class SealedKinds extends NopAnnotationIntrospector {
         return name.startsWith("com.fasterxml.jackson.") || name.startsWith("tools.jackson.");
     }
 
-    /** Whether it is written as an object, in which there is room for its kind. */
+    /** Return whether the type is written as a JSON object, which can hold a type ID. */
     private static boolean isObject(Class<?> type) {
         return !Enum.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type)
                 && !Map.class.isAssignableFrom(type)

@@ -34,9 +34,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells values that a caller and a child of the same JVM may share from those that must
- * be copied: nobody can change text, numbers, times, enum constants, and records of
- * these.
+ * Distinguishes values that a caller and a child in the same JVM can share from values
+ * that must be copied. Strings, numbers, date and time values, enum constants, and
+ * records of these types are immutable and can be shared.
  */
 public final class SharedValues {
 
@@ -100,8 +100,8 @@ public final class SharedValues {
     }
 
     /**
-     * Whether a shared value would come out of JSON as it is if it was read as this type:
-     * a child must not get another object from far away than from near by.
+     * Return whether deserializing a shared value as the given type would produce the
+     * same value. A child must receive the same object from local and remote callers.
      */
     public static boolean isReadAs(Type type, @Nullable Object value) {
         if (!(type instanceof Class<?> known)) {
@@ -111,7 +111,7 @@ public final class SharedValues {
                 : ClassUtils.resolvePrimitiveIfNecessary(known) == value.getClass();
     }
 
-    /** Types that contain themselves are looked at once. */
+    /** The visited set stops the recursion for types that contain themselves. */
     private static boolean isShared(Class<?> type, Set<Class<?>> seen) {
         if (ClassUtils.isPrimitiveOrWrapper(type) || SCALARS.contains(type) || isEnum(type)) {
             return true;
@@ -130,9 +130,9 @@ public final class SharedValues {
     }
 
     /**
-     * Jackson also asks a record for what it computes, which may fail, and heeds
-     * annotations wherever they stand: what these leave out far away must not be there
-     * near by.
+     * Return whether JSON might differ from the record's components. Jackson also calls
+     * computed getters, which may fail, and honors annotations wherever they appear. Data
+     * that an annotation omits from a remote call must also be absent in a local call.
      */
     private static boolean isWrittenOtherwise(Class<?> type) {
         return isAnnotated(type) || DeclaredTypes.interfaces(type).stream().anyMatch(SharedValues::isAnnotated)
@@ -149,7 +149,7 @@ public final class SharedValues {
         return parts.stream().anyMatch((part) -> part.getAnnotations().length > 0);
     }
 
-    /** Constants with a body have a class of their own. */
+    /** An enum constant with a body is an instance of a subclass of the enum. */
     private static boolean isEnum(Class<?> type) {
         return type.isEnum() || type.getSuperclass() != null && type.getSuperclass().isEnum();
     }

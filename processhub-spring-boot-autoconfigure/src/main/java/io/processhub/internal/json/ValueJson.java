@@ -44,14 +44,14 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * How a value travels, whether it is an argument, a state, a message or a reply: as JSON,
- * by a mapper of its own. How the application writes JSON says nothing about how members
- * of a cluster talk to each other. What is written can be read as the same value, or is
- * refused; what is shared within a JVM instead is the business of {@link SharedValues}.
+ * The JSON codec for arguments, state, messages and replies. It has its own mapper, so
+ * the application's JSON configuration does not affect communication between members. A
+ * value is either written so that it can be read back unchanged, or rejected. {@link
+ * SharedValues} determines which values skip serialization within a JVM.
  */
 public final class ValueJson {
 
-    /** Most bytes of what is sent, unless said otherwise: 10 MB. */
+    /** The default maximum size of a value that is sent to another member: 10 MB. */
     public static final int DEFAULT_MAX_SIZE = 10 << 20;
 
     private static final int LARGEST = 1 << 30;
@@ -60,16 +60,16 @@ public final class ValueJson {
 
     private static final String OBJECTS = ValueJson.class.getName() + ".objects";
 
-    /** Members trust each other: a number of any length that they have may travel. */
+    /** Members trust each other, so the limit on a number's length is generous. */
     private static final int LONGEST_NUMBER = 1_000_000;
 
     /**
-     * Jackson's module for Kotlin, if the application has it: data classes cannot be read
+     * Jackson's Kotlin module, if it is on the classpath. Data classes cannot be read
      * without it.
      */
     private static final List<JacksonModule> KOTLIN = kotlin();
 
-    /** Without modules of an application. */
+    /** The codec without any of the application's Jackson modules. */
     public static final ValueJson PLAIN = new ValueJson(List.of());
 
     private final JsonMapper mapper;
@@ -114,17 +114,17 @@ public final class ValueJson {
     }
 
     /**
-     * How values of an application travel. What was learned of their types is shared by
-     * all that have no modules.
-     * @param modules those of the application, which win over all others
+     * Return a codec for an application. All applications without modules share one
+     * instance, and therefore its cached type information.
+     * @param modules the application's modules, which take precedence over all others
      */
     public static ValueJson of(Collection<JacksonModule> modules) {
         return modules.isEmpty() ? PLAIN : new ValueJson(List.copyOf(modules));
     }
 
     /**
-     * The same with another limit for what is sent.
-     * @param maxSize in bytes, 1 to 1 GB
+     * Return a copy of this codec with a different size limit.
+     * @param maxSize the limit in bytes, from 1 byte to 1 GB
      */
     public ValueJson withMaxSize(int maxSize) {
         if (maxSize < 1 || maxSize > LARGEST) {
@@ -134,8 +134,8 @@ public final class ValueJson {
     }
 
     /**
-     * JSON that is to be sent to other members.
-     * @throws JacksonException if it is too large for that
+     * Check that JSON is small enough to be sent to other members, and return it.
+     * @throws JacksonException if it is too large
      */
     public String sendable(String json) {
         boolean isSmall = json.length() * MOST_BYTES_PER_CHAR <= this.maxSize;
@@ -147,7 +147,10 @@ public final class ValueJson {
         return json;
     }
 
-    /** Jackson writes the name of a host, and does not look one up. */
+    /**
+     * Write numeric addresses. By default, Jackson writes the host name but does not
+     * resolve it when reading.
+     */
     private static void asNumbers(MutableConfigOverride address) {
         address.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER));
     }
@@ -161,29 +164,30 @@ public final class ValueJson {
     }
 
     /**
-     * Whether values of one JVM may be shared instead. Only the application knows what
-     * its own modules do to them.
+     * Return whether the values can be shared within a JVM instead of being serialized.
+     * With application modules, only {@code null} is shared, because a module may
+     * transform any value.
      */
     public boolean areShared(@Nullable Object... values) {
         return this.plain ? SharedValues.areShared(values) : Arrays.stream(values).allMatch(Objects::isNull);
     }
 
     /**
-     * Writes a value that is declared as a type.
-     * @throws JacksonException if it cannot be JSON
+     * Serialize a value of the given declared type.
+     * @throws JacksonException if it cannot be serialized
      */
     public String write(@Nullable Object value, Type declared) {
         return writer(value, declared).writeValueAsString(content(value, declared));
     }
 
-    /** The same as bytes. */
+    /** Serialize a value to bytes; see {@link #write}. */
     byte[] bytes(@Nullable Object value, Type declared) {
         return writer(value, declared).writeValueAsBytes(content(value, declared));
     }
 
     /**
-     * What is in a collection says of which kind it is, as it does alone. Jackson forgets
-     * that if it is not declared what the collection has.
+     * Serialize the elements of a raw collection or map individually, so that they retain
+     * their type IDs. Jackson omits them if the element type is not declared.
      */
     private @Nullable Object content(@Nullable Object value, Type declared) {
         if (declared instanceof Class<?> && value instanceof Collection<?> all && SealedKinds.areIn(all)) {
@@ -210,8 +214,8 @@ public final class ValueJson {
     }
 
     /**
-     * Writes values as an array, each as it would be written alone.
-     * @throws JacksonException if one cannot be JSON
+     * Serialize values as a JSON array, each in the same way as by {@link #write}.
+     * @throws JacksonException if a value cannot be serialized
      */
     public String writeAll(@Nullable Object[] values, Type[] declared) {
         StringJoiner array = new StringJoiner(",", "[", "]");
@@ -222,25 +226,27 @@ public final class ValueJson {
     }
 
     /**
-     * Reads a value, perhaps of another version of its type: what the type lacks is
-     * ignored, and what the JSON lacks is null, zero, or what the type makes of that.
-     * @throws JacksonException if it does not fit the type
+     * Deserialize a value, which may have been written from another version of its type.
+     * Unknown properties are ignored. Missing properties become {@code null}, zero, or
+     * whatever the type substitutes for those.
+     * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object read(String json, Type type) {
         boolean isNull = this.plain && type == Object.class && json.equals("null");
         return (isNull || isNothing(type)) ? null : this.mapper.readValue(json, type(type));
     }
 
-    /** The same from bytes. */
+    /** Deserialize a value from bytes; see {@link #read(String, Type)}. */
     public @Nullable Object read(byte[] json, Type type) {
         return isNothing(type) ? null : this.mapper.readValue(json, type(type));
     }
 
     /**
-     * Reads what somebody has written by hand: nothing may be misspelt, and no number
-     * missing.
-     * @param objects whether objects were written instead, such as those in a map
-     * @throws JacksonException if it does not fit the type
+     * Deserialize user-written input, rejecting unknown properties and missing
+     * primitives.
+     * @param objects whether the JSON was generated from objects, such as the values of a
+     * map, and may therefore contain computed properties
+     * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object readStrictly(String json, Type type, boolean objects) {
         ObjectReader reader = this.mapper.readerFor(type(type)).withAttribute(OBJECTS, objects ? true : null);
@@ -250,8 +256,8 @@ public final class ValueJson {
     }
 
     /**
-     * Reads the values of an array, each as one type.
-     * @throws JacksonException if one does not fit its type
+     * Deserialize the elements of a JSON array, each to its corresponding type.
+     * @throws JacksonException if an element does not match its type
      */
     public @Nullable Object[] readAll(String json, Type[] types) {
         @Nullable Object[] values = new @Nullable Object[types.length];
@@ -265,20 +271,20 @@ public final class ValueJson {
         return values;
     }
 
-    /** More may come after it. */
+    /** Return a reader for one array element, which allows trailing tokens. */
     private ObjectReader element(Type type) {
         return this.mapper.readerFor(type(type)).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
     /**
-     * Text as a tree, which tells what is wrong with it.
-     * @throws JacksonException if it is no JSON
+     * Parse JSON into a tree, for use in error messages.
+     * @throws JacksonException if the text is not valid JSON
      */
     public JsonNode tree(String json) {
         return this.mapper.readTree(json);
     }
 
-    /** Looks at a type before there are values of it, which takes long the first time. */
+    /** Introspect a type in advance, because its first use is slow. */
     void prepare(Type type) {
         this.mapper.readerFor(type(type)).readTree(this.mapper.writerFor(type(type)).writeValueAsBytes(null));
     }
@@ -291,10 +297,12 @@ public final class ValueJson {
         return this.mapper.constructType(type);
     }
 
-    /** Knows more than Jackson of what it cannot read. */
+    /** Recovers from some deserialization problems, and explains others more clearly. */
     private static final class Unreadable extends DeserializationProblemHandler {
 
-        /** A constant is text, which has no room for its kind. */
+        /**
+         * Infer the subtype of an enum constant, which is a string and has no type ID.
+         */
         @Override
         public @Nullable JavaType handleMissingTypeId(DeserializationContext context, JavaType type,
                 TypeIdResolver kinds, String message) {
@@ -303,8 +311,8 @@ public final class ValueJson {
         }
 
         /**
-         * What an object computes is written with it, and nobody has misspelt it: other
-         * than in JSON that somebody has written.
+         * Skip a computed property in JSON that was generated from an object. Unlike an
+         * unknown property in user-written JSON, it is not a spelling mistake.
          */
         @Override
         public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
@@ -325,7 +333,7 @@ public final class ValueJson {
                 @Nullable ValueInstantiator instantiator, JsonParser parser, String message) {
             if (KOTLIN.isEmpty() && KotlinDetector.isKotlinType(type)) {
                 return context.reportBadDefinition(type,
-                        type.getName() + " is a class of Kotlin's, and Jackson does not know these"
+                        type.getName() + " is a Kotlin class, which Jackson cannot read without its Kotlin module"
                                 + " (expected: tools.jackson.module:jackson-module-kotlin on the class path)");
             }
             return (instantiator == null || !instantiator.canInstantiate())
@@ -334,12 +342,12 @@ public final class ValueJson {
 
         private static String needs(Class<?> type) {
             if (ClassUtils.isInnerClass(type)) {
-                return " cannot be made without the object around it (expected: a static class)";
+                return " cannot be created without an enclosing instance (expected: a static class)";
             }
             return Modifier.isAbstract(type.getModifiers())
-                    ? " does not say of which class its values are (expected: a sealed interface, a class,"
+                    ? " is abstract and has no type information (expected: a sealed interface, a class,"
                             + " or @JsonTypeInfo and @JsonSubTypes)"
-                    : " cannot be made from JSON (expected: a record, or a class with a constructor without parameters,"
+                    : " cannot be created from JSON (expected: a record, or a class with a no-argument constructor,"
                             + " @JsonCreator, or @JsonDeserialize(builder = …), which Lombok's @Jacksonized adds)";
         }
 

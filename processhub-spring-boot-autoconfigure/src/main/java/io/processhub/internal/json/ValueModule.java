@@ -28,14 +28,14 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.unit.DataSize;
 
-/** What values need that Jackson would do otherwise. */
+/** Overrides Jackson's defaults where they would not preserve a value. */
 final class ValueModule extends SimpleModule {
 
     private static final long serialVersionUID = 1L;
 
     ValueModule() {
-        // an application may call its own as it likes: one of two that have one name is
-        // lost
+        // Use a unique name: Jackson registers only one of two modules with the same
+        // name, and an application may give its modules any name.
         super(ValueModule.class.getName());
         addDeserializer(Duration.class, new AnyDuration());
         addDeserializer(Number.class, new AnyNumber());
@@ -58,7 +58,7 @@ final class ValueModule extends SimpleModule {
         context.appendAnnotationIntrospector(new SealedKinds());
     }
 
-    /** Reads durations as {@code application.yml} does. */
+    /** Reads durations in the formats that {@code application.yml} accepts. */
     private static final class AnyDuration extends ValueDeserializer<Duration> {
 
         @Override
@@ -75,12 +75,15 @@ final class ValueModule extends SimpleModule {
     }
 
     /**
-     * Reads numbers of which nothing is declared, such as those in a map of objects, as
-     * what holds them exactly.
+     * Reads numbers without a declared type, such as the values of a map of objects, into
+     * a type that represents them exactly.
      */
     private static final class AnyNumber extends ValueDeserializer<Number> {
 
-        /** With its scale: 1.50 is more than a double can tell. */
+        /**
+         * The comparison includes the scale, because a double cannot represent the
+         * trailing zero of 1.50.
+         */
         @Override
         @SuppressWarnings("BigDecimalEquals")
         public @Nullable Number deserialize(JsonParser parser, DeserializationContext context) {
@@ -95,7 +98,7 @@ final class ValueModule extends SimpleModule {
 
     }
 
-    /** Reads sizes as {@code application.yml} does. */
+    /** Reads data sizes in the formats that {@code application.yml} accepts. */
     private static final class AnySize extends FromStringDeserializer<DataSize> {
 
         private static final long serialVersionUID = 1L;
@@ -111,7 +114,7 @@ final class ValueModule extends SimpleModule {
 
     }
 
-    /** Jackson writes its milliseconds only. */
+    /** Preserves nanoseconds. By default, Jackson writes only milliseconds. */
     private static final class ExactTimestamp extends StdSerializer<Timestamp> {
 
         ExactTimestamp() {
@@ -126,8 +129,8 @@ final class ValueModule extends SimpleModule {
     }
 
     /**
-     * Jackson writes where a path leads on this member, which may be elsewhere on
-     * another.
+     * Preserves relative paths. By default, Jackson writes the absolute path on this
+     * member, which may be wrong on another member.
      */
     private static final class ExactPath extends StdSerializer<Path> {
 
@@ -151,7 +154,7 @@ final class ValueModule extends SimpleModule {
 
     }
 
-    /** Written as its number, as an address without a port is. */
+    /** Writes the numeric address, consistent with addresses that have no port. */
     private static final class ExactSocketAddress extends StdSerializer<InetSocketAddress> {
 
         ExactSocketAddress() {
@@ -166,7 +169,10 @@ final class ValueModule extends SimpleModule {
 
     }
 
-    /** Jackson leaves also a number to be looked up, so that nobody can connect to it. */
+    /**
+     * Resolves numeric addresses. Jackson leaves even those unresolved, so they could not
+     * be used to connect.
+     */
     private static final class AnySocketAddress extends ValueDeserializer<InetSocketAddress> {
 
         private final ValueDeserializer<?> ofJackson = JDKFromStringDeserializer

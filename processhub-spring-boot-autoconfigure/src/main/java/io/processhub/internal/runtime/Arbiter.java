@@ -8,24 +8,25 @@ import io.processhub.internal.protocol.Effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to an arbiter outside the cluster: it keeps one ruling for each hub, which says
- * who votes.
+ * Port to an arbiter outside the cluster. The arbiter stores one record for each hub,
+ * which lists the voters.
  */
 @FunctionalInterface
 public interface Arbiter {
 
-    /** Where the members agree among themselves, nobody asks one. */
+    /** Placeholder for hubs whose members agree on the voters among themselves. */
     Arbiter NONE = (question) -> CompletableFuture
-        .<@Nullable ArbiterRecord>failedFuture(new IllegalStateException("there is no arbiter"));
+        .<@Nullable ArbiterRecord>failedFuture(new IllegalStateException("No arbiter is configured"));
 
     /**
-     * Confirms or replaces a ruling, if it is still the last one, in one step; answers
-     * the one that holds then, or null if there is none. Never blocks. Fails after a time
-     * limit; what failed may still be decided later.
+     * Atomically confirm or replace the record, provided that it is still the current
+     * one. Never blocks. The returned stage fails after a timeout, but a request that
+     * failed may still take effect later.
+     * @return the record after the operation, or {@code null} if there is none
      */
     CompletionStage<@Nullable ArbiterRecord> ask(Effect.AskArbiter question);
 
-    /** Gives back what it needs; it may be asked again. */
+    /** Release any resources. The arbiter can still be used afterwards. */
     default void release() {
     }
 

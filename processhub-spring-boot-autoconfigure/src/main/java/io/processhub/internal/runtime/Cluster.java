@@ -6,88 +6,93 @@ import java.util.Map;
 
 import io.processhub.internal.protocol.Message;
 
-/** Port to the cluster: which nodes there are, and messages between them. */
+/** Port to the cluster, which provides the list of nodes and messaging between them. */
 public interface Cluster {
 
     /**
-     * Begins to listen. The listener hears of the nodes at once and after every change,
-     * from any thread, and must not block.
+     * Start listening. The listener receives the current nodes immediately and after
+     * every change. It may be called on any thread and must not block.
      */
     void open(Listener listener);
 
-    /** Stops listening; messages to this node are dropped from now on. */
+    /** Stop listening. Messages to this node are dropped from now on. */
     void close();
 
-    /** Address this node listens on, {@code host:port}. */
+    /** Return the address on which this node listens, as {@code host:port}. */
     String address();
 
     /**
-     * Return the time that all nodes share: that of the oldest node, which does not step
-     * with its wall clock.
+     * Return the time that all nodes share. It comes from the oldest node, and does not
+     * jump when that node's wall clock is adjusted.
      */
     Instant time();
 
     /**
-     * Return the peers that this node was told to join while it is alone; empty if it has
-     * reached one or was given none. Does not block.
+     * Return the configured peers if this node is still alone, or an empty list if it has
+     * reached a peer or has none configured. Does not block.
      */
     List<String> unreachedPeers();
 
     /**
-     * Sends messages to nodes, this one included. Returns at once; messages may be lost.
-     * Those to one node arrive in the order in which they were sent, if they arrive.
-     * @param mail what goes to each node, together if possible
+     * Send messages to nodes, which may include this one. Returns immediately. Messages
+     * may be lost, but those that reach a node arrive in the order in which they were
+     * sent.
+     * @param mail the messages for each node, which are sent as one batch if possible
      */
     void send(Map<String, List<Message>> mail);
 
-    /** Sends one message to one node. */
+    /** Send one message to one node. */
     default void send(String node, Message message) {
         send(Map.of(node, List.of(message)));
     }
 
     /**
-     * Has the cluster go on without a node that this one hears and others do not. It may
-     * join again. Of use on the eldest node only; elsewhere this node alone does without
-     * it.
+     * Remove a node that this node can reach but other nodes cannot. The node may rejoin.
+     * This affects the whole cluster only if it is called on the oldest node; on any
+     * other node, the effect is local.
      */
     void remove(String node);
 
     /**
-     * Whether all messages to other nodes have arrived, but for votes, or are given up.
+     * Return whether all messages to other nodes, except votes, have been delivered or
+     * abandoned.
      */
     boolean isIdle();
 
-    /** Hears what happens in the cluster. */
+    /** Receives cluster events. */
     interface Listener {
 
         /**
-         * The cluster consists of these nodes now, eldest first; {@code self} is this
-         * one, {@code protocol} the least number of the protocol that one of them knows.
+         * Called when the set of nodes has changed.
+         * @param self this node
+         * @param nodes all nodes, oldest first
+         * @param protocol the lowest protocol version among the nodes
          */
         void nodesChanged(String self, List<String> nodes, int protocol);
 
         /**
-         * Nodes have come, and parts of the maps are on their way to them, which makes
-         * calls to those slow; or no more. A hint: it may come late, or not at all.
+         * Called when map partitions start or finish migrating to nodes that have joined.
+         * Map operations are slow during the migration. This is only a hint, which may
+         * arrive late or not at all.
          */
         void repartitioning(boolean on);
 
-        /** A message for this hub arrived. */
+        /** Called when a message for this hub has arrived. */
         void received(Message message);
 
         /**
-         * A message that was sent to another node has reached nobody: there is no such
-         * node, or no hub listens there any more. Not every message that is lost is
+         * Called when a message to another node could not be delivered, because the node
+         * does not exist or its hub no longer listens. Not every lost message is
          * reported.
          */
         void undelivered(Message message);
 
-        /** No hub of the same id listens on that node. */
+        /** Called when no hub with the same ID listens on the given node. */
         void absent(String node);
 
         /**
-         * This node fell out of the cluster while its JVM lives on, for this reason; no
-         * message comes any more.
+         * Called when this node has dropped out of the cluster although its JVM is still
+         * running. No further messages arrive.
          */
         void ended(String reason);
 

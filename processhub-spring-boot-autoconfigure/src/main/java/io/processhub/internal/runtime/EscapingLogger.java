@@ -16,8 +16,9 @@ import org.slf4j.spi.CallerBoundaryAware;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The logger of all our classes: what users say, as ids of children and in exceptions,
- * cannot forge lines of the log. An exception whose text would is written as text.
+ * The logger that all ProcessHub classes use. It escapes user-supplied text, such as
+ * child IDs and exception messages, to prevent log injection. If a stack trace needs
+ * escaping, it is appended to the message instead of being passed as the cause.
  */
 public final class EscapingLogger extends LegacyAbstractLogger {
 
@@ -30,12 +31,12 @@ public final class EscapingLogger extends LegacyAbstractLogger {
         this.logger = logger;
     }
 
-    /** Logger of a class. */
+    /** Return the logger for a class. */
     public static Logger of(Class<?> type) {
         return of(type.getName());
     }
 
-    /** Logger of this name. */
+    /** Return the logger with the given name. */
     public static Logger of(String name) {
         return new EscapingLogger(LoggerFactory.getLogger(name));
     }
@@ -53,7 +54,7 @@ public final class EscapingLogger extends LegacyAbstractLogger {
         String trace = (thrown == null) ? "" : trace(thrown);
         String harmless = LogText.inLines(trace);
         boolean forges = !harmless.equals(trace);
-        // whoever has nothing to say but an exception passes null
+        // The pattern is null if the caller logs only an exception.
         String text = (pattern == null) ? "" : LogText.inLines(pattern);
         line.setCause(forges ? null : thrown).log(text + (forges ? "\n" + harmless : ""), escape(arguments));
     }

@@ -2,19 +2,21 @@ package io.processhub.internal.runtime;
 
 import org.springframework.util.StringUtils;
 
-/** What to say of an exception of the application, which may not even be printable. */
+/** Describes application exceptions, even if their {@code toString()} method fails. */
 public final class FailureText {
 
-    /** Causes can go round in circles. */
+    /** Limits the depth, because a chain of causes can be cyclic. */
     private static final int MOST_CAUSES = 50;
 
-    /** The text goes to other members, and may have all the data in it. */
+    /**
+     * Limits the length: the text is sent to other members and may embed a lot of data.
+     */
     private static final int LONGEST = 10_000;
 
     private FailureText() {
     }
 
-    /** What it says of itself. */
+    /** Return the truncated {@code toString()} value, or the class name if that fails. */
     public static String of(Throwable failure) {
         try {
             return StringUtils.truncate(failure.toString(), LONGEST);
@@ -24,7 +26,7 @@ public final class FailureText {
         }
     }
 
-    /** What it says of itself, and what it says that it was caused by. */
+    /** Describe an exception and its causes, omitting causes that are already quoted. */
     public static String withCauses(Throwable failure) {
         StringBuilder text = new StringBuilder(of(failure));
         Throwable cause = failure.getCause();
@@ -38,7 +40,7 @@ public final class FailureText {
         return text.toString();
     }
 
-    /** What went wrong first, and what it was wrapped in on its way. */
+    /** Describe the root cause, followed by the class of the outermost exception. */
     public static String withRoot(Throwable failure) {
         Throwable root = failure;
         for (int depth = 0; root.getCause() != null && depth < MOST_CAUSES; depth++) {

@@ -1,10 +1,10 @@
 package io.processhub.internal.runtime;
 
-/** Knows by which address other machines reach this one. */
+/** Finds the address at which other machines can reach this one. */
 @FunctionalInterface
 public interface HostAddress {
 
-    /** An IP address of this machine. */
+    /** Return an IP address of this machine. */
     String find();
 
 }

@@ -8,8 +8,8 @@ import io.processhub.ProcessHubException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application cannot start with its hub. Says what is wrong and what helps, which
- * Spring Boot reports instead of a stack trace.
+ * Thrown when the application cannot start its hub. It carries a description of the
+ * problem and a suggested action, which Spring Boot reports instead of a stack trace.
  */
 public final class HubStartException extends ProcessHubException {
 
@@ -19,8 +19,9 @@ public final class HubStartException extends ProcessHubException {
     private final String action;
 
     /**
-     * What is wrong, and what helps.
-     * @param problem a sentence that names the settings or classes that are to blame
+     * Create an exception with a problem and a suggested action.
+     * @param problem a sentence that names the responsible properties or classes
+     * @param action how to fix the problem
      */
     public HubStartException(String problem, String action) {
         this(problem, action, null);
@@ -31,14 +32,14 @@ public final class HubStartException extends ProcessHubException {
         this.action = action;
     }
 
-    /** The same for several things that are wrong, each on a line of its own. */
+    /** Create an exception that lists several problems, one per line. */
     public static HubStartException listing(String problem, List<String> parts, String action) {
         return new HubStartException(problem + parts.stream()
             .map((part) -> System.lineSeparator() + "    - " + part)
             .collect(Collectors.joining("", ":", "")), action);
     }
 
-    /** What helps. */
+    /** Return the suggested action. */
     public String action() {
         return this.action;
     }

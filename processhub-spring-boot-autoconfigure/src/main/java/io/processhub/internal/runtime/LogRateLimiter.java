@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells failures that are to be logged from those that happen at the same place again
- * within ten seconds, which would fill the disk. Safe for many threads.
+ * Suppresses the logging of a failure that recurs at the same location within ten
+ * seconds, so that repeated failures do not fill the disk. Thread-safe.
  */
 public final class LogRateLimiter {
 
@@ -24,10 +24,11 @@ public final class LogRateLimiter {
     }
 
     /**
-     * What to add when a failure is logged, which is nothing the first time.
-     * @param what failed
-     * @param now time of {@link System#nanoTime()}
-     * @return null if it is not to be logged
+     * Record a failure and decide whether to log it.
+     * @param what identifies the operation that failed
+     * @param now the current value of {@link System#nanoTime()}
+     * @return a suffix for the log message, which is empty unless earlier failures were
+     * suppressed, or {@code null} if this failure should not be logged
      */
     public synchronized @Nullable String next(Object what, Throwable failure, long now) {
         int place = Objects.hash(what, Arrays.hashCode(failure.getStackTrace()));
@@ -40,7 +41,7 @@ public final class LogRateLimiter {
             this.told.clear();
         }
         this.told.put(place, new Told(now, 0));
-        return (last == null || last.silent() == 0) ? "" : ", " + last.silent() + " times since it was told last";
+        return (last == null || last.silent() == 0) ? "" : " (" + last.silent() + " similar failures suppressed)";
     }
 
 }

@@ -3,8 +3,9 @@ package io.processhub.internal.runtime;
 import java.util.regex.Pattern;
 
 /**
- * How text of users is written to a log, and into names of threads, which are in the log,
- * too: it begins no line there, and controls no terminal.
+ * Escapes user-supplied text for log messages and for thread names, which also appear in
+ * the log. The escaped text cannot start a new log entry or send control sequences to a
+ * terminal.
  */
 public final class LogText {
 
@@ -13,7 +14,8 @@ public final class LogText {
     private static final Pattern IN_LINE = Pattern.compile(CONTROL);
 
     /**
-     * A line that is indented, or begins as in a stack trace, looks like no new entry.
+     * Allows line breaks before lines that cannot be mistaken for a new log entry: those
+     * that are indented or start like a line of a stack trace.
      */
     private static final Pattern IN_LINES = Pattern
         .compile("(?![\\n\\t])" + CONTROL + "|\\n(?![ \\t\\n]|Caused by: |\\z)");
@@ -21,13 +23,15 @@ public final class LogText {
     private LogText() {
     }
 
-    /** Text as a part of one line. */
+    /** Escape text for use within a single line. */
     public static String inLine(Object text) {
         String line = text.toString();
         return isPlain(line) ? line : escape(IN_LINE, line);
     }
 
-    /** Quicker than a pattern: the name of each child's thread comes here. */
+    /**
+     * A fast path that avoids the pattern, because every child's thread name is checked.
+     */
     private static boolean isPlain(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
@@ -37,7 +41,7 @@ public final class LogText {
         return true;
     }
 
-    /** Text that may have several lines. */
+    /** Escape text that may span several lines. */
     static String inLines(String text) {
         return escape(IN_LINES, text);
     }

@@ -6,8 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Eight digits that tell this machine from another one with the same address. Boot ids
- * have them where a member that is back is to show that the one before it is dead.
+ * Provides eight hexadecimal digits that distinguish this machine from another one with
+ * the same address. They are included in boot IDs when a restarted member must be able to
+ * prove that its predecessor is dead.
  */
 public final class MachineMark {
 
@@ -16,12 +17,15 @@ public final class MachineMark {
     private MachineMark() {
     }
 
-    /** The same on each call. */
+    /** Return the digits, which are the same on every call. */
     public static String find() {
         return "%08x".formatted(name().hashCode());
     }
 
-    /** The JDK may ask the network for it, which can take seconds. */
+    /**
+     * Return the host name. The file is preferred, because the JDK may perform a network
+     * lookup that takes seconds.
+     */
     private static String name() {
         try {
             return Files.isReadable(LINUX) ? Files.readString(LINUX).strip() : InetAddress.getLocalHost().getHostName();

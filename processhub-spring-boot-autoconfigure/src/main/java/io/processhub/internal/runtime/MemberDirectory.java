@@ -4,22 +4,22 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * Port to a directory outside the cluster in which members find each other before they
- * are connected. May be used from any thread; a question may take as long as the
- * directory does.
+ * Port to an external directory, such as a service registry, in which members find each
+ * other before they are connected. Implementations are thread-safe, and a lookup may
+ * block until the directory responds.
  */
 public interface MemberDirectory {
 
     /**
-     * Addresses on which members listen, as far as they are known; host names are not
-     * resolved. This member may be among them, and others that are gone. What was known
-     * before if the directory does not answer.
+     * Return the known addresses on which members listen, without resolving host names.
+     * The list may include this member and members that are down. If the directory does
+     * not respond, the previous result is returned.
      */
     List<InetSocketAddress> members();
 
     /**
-     * Whether members of this application are listed there, or will be: in a directory
-     * that knows nothing of it they would never find each other.
+     * Return whether the members of this application are, or will be, listed in the
+     * directory. Otherwise, they could never find each other through it.
      */
     boolean listsThisApplication();
 

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A start time plus the time elapsed since this clock was created. Setting the system
- * clock neither delays nor hastens anything.
+ * A clock that returns a start time plus the time elapsed since its creation. Adjustments
+ * of the system clock do not affect it.
  */
 public final class MonotonicClock implements InstantSource {
 
@@ -29,7 +29,10 @@ public final class MonotonicClock implements InstantSource {
         return this.start.plusNanos(System.nanoTime() - this.startNanos);
     }
 
-    /** What {@link System#nanoTime()} says at a time of this clock. */
+    /**
+     * Return the {@link System#nanoTime()} value that corresponds to a time of this
+     * clock.
+     */
     public long nanosAt(Instant instant) {
         return this.startNanos + Duration.between(this.start, instant).toNanos();
     }

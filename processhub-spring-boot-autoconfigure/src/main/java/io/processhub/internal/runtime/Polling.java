@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Short waits for what nobody tells of. */
+/** Waits briefly for conditions that offer no notification. */
 public final class Polling {
 
     private Polling() {
     }
 
-    /** Waits for a condition; answers whether it came true in time. */
+    /** Poll a condition, and return whether it became true before the timeout. */
     public static boolean await(BooleanSupplier condition, Duration longest) throws InterruptedException {
         long end = System.nanoTime() + longest.toNanos();
         while (!condition.getAsBoolean() && System.nanoTime() < end) {

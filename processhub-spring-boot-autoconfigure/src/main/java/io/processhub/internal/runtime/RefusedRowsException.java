@@ -9,8 +9,8 @@ import io.processhub.ChildRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable store refused some commands to the registry map, which were not carried
- * out. The others were.
+ * Thrown when the durable store rejects some commands of a batch for the registry map.
+ * The rejected commands were not applied, but all others were.
  */
 public final class RefusedRowsException extends RuntimeException {
 
@@ -22,10 +22,10 @@ public final class RefusedRowsException extends RuntimeException {
     private final transient Map<ChildKey, String> reasons;
 
     /**
-     * Refusal of a part of a call.
-     * @param rows rows as they now stand, in the order of the commands; null also for
-     * those that were refused
-     * @param reasons why, by the children that were refused; not empty
+     * Create an exception for a partially rejected batch.
+     * @param rows the current records in the order of the commands, with {@code null} for
+     * missing records and rejected commands
+     * @param reasons the reason for each rejected child; must not be empty
      */
     public RefusedRowsException(List<@Nullable ChildRecord> rows, Map<ChildKey, String> reasons) {
         super(reasons.values().iterator().next());

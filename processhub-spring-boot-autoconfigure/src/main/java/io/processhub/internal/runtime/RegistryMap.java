@@ -12,25 +12,27 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to the registry map: what should run, who may run it. Shared by all nodes, backed
- * up.
+ * Port to the registry map, which records what should run and which members may run it.
+ * The map is shared by all nodes and has backups.
  */
 public interface RegistryMap {
 
     /**
-     * Applies commands with distinct keys, each in one step where its row is. Never
-     * blocks. Fails after a time limit; what failed may still be carried out later. Fails
-     * with a {@link RefusedRowsException} if the durable store refused some of them,
-     * which then are not carried out.
-     * @return the rows as they stand afterwards, in the order of the commands, null where
-     * there is none
+     * Apply commands with distinct keys, each atomically on the node that stores its
+     * record. Never blocks. The returned stage fails after a timeout, but commands that
+     * failed in this way may still be applied later. It fails with a {@link
+     * RefusedRowsException} if the durable store rejected some commands, which are then
+     * not applied.
+     * @return the resulting records in the order of the commands, with {@code null} where
+     * no record exists
      */
     CompletionStage<List<@Nullable ChildRecord>> apply(List<RegistryCommand> commands);
 
     /**
-     * Compares the rows that live on this node with the view. Never blocks the caller.
-     * @param expiredBefore tombstones that are older have served their time
-     * @param others nodes whose rows are compared too
+     * Compare the records that are stored on this node with the view. Never blocks the
+     * caller.
+     * @param expiredBefore the time before which tombstones have expired
+     * @param others further nodes whose records are compared
      */
     CompletionStage<CoordinatorInput.Scanned> scan(RegistryView view, Instant expiredBefore, Set<String> others);
 

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * A wait on the thread that starts the application. If it takes long, the log says what
- * for. It is interrupted when the JVM is told to end: Spring would end the application
- * only after its start.
+ * Marks a blocking wait on the thread that starts the application. If the wait takes
+ * long, its reason is logged. The thread is interrupted when the JVM shuts down, because
+ * Spring would otherwise close the application only after startup has completed.
  */
 public final class StartupWait implements AutoCloseable {
 
@@ -17,7 +17,10 @@ public final class StartupWait implements AutoCloseable {
 
     private static final Duration LONG = Duration.ofSeconds(10);
 
-    /** Who waits may swallow an interrupt and wait for the next thing. */
+    /**
+     * The thread may swallow an interrupt and block again, so it is interrupted
+     * repeatedly.
+     */
     private static final int MOST_INTERRUPTS = 100;
 
     private static final long MILLIS_BETWEEN_INTERRUPTS = 100;
@@ -34,8 +37,9 @@ public final class StartupWait implements AutoCloseable {
     }
 
     /**
-     * Begins to wait on this thread.
-     * @param reason what for, and for how long at most
+     * Begin a wait on the current thread.
+     * @param reason completes the sentence "Application startup is waiting ..." with the
+     * subject of the wait and its maximum duration
      */
     public static StartupWait begin(String reason) {
         StartupWait wait = begin();
@@ -43,14 +47,14 @@ public final class StartupWait implements AutoCloseable {
         return wait;
     }
 
-    /** Begins to wait on this thread for something that the log has named. */
+    /** Begin a wait on the current thread, for a reason that has already been logged. */
     public static StartupWait begin() {
         StartupWait wait = new StartupWait();
         try {
             Runtime.getRuntime().addShutdownHook(wait.hook);
         }
         catch (IllegalStateException ex) {
-            // the JVM is ending already
+            // The JVM is already shutting down.
             wait.hook.start();
         }
         return wait;
@@ -59,7 +63,7 @@ public final class StartupWait implements AutoCloseable {
     private void remind(String reason) {
         try {
             if (!this.over.await(LONG.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.info("the start of the application waits {}", reason);
+                log.info("Application startup is waiting {}", reason);
             }
         }
         catch (InterruptedException ex) {
@@ -80,7 +84,7 @@ public final class StartupWait implements AutoCloseable {
         }
     }
 
-    /** Whether the JVM was told to end meanwhile. */
+    /** Return whether the JVM began to shut down during the wait. */
     public boolean isInterrupted() {
         return this.interrupted;
     }
@@ -92,7 +96,8 @@ public final class StartupWait implements AutoCloseable {
             Runtime.getRuntime().removeShutdownHook(this.hook);
         }
         catch (IllegalStateException ex) {
-            // the JVM is ending; what Spring closes now is not to be interrupted
+            // The JVM is shutting down. Clear the interrupt so that it does not disturb
+            // Spring while it closes the context.
             Thread.interrupted();
         }
     }

@@ -3,12 +3,12 @@ package io.processhub.internal.runtime;
 import io.processhub.ChildKey;
 
 /**
- * In whose name a state is read and written.
+ * Identifies the claim under which a child's state is read and written.
  *
- * @param key the child
- * @param startId number of the call that started it: one that was stopped and started
- * anew does not inherit
- * @param epoch fencing number of the claim it runs under
+ * @param key the key of the child
+ * @param startId the ID of the request that started the child, which prevents a child
+ * that was stopped and started again from inheriting the old state
+ * @param epoch the epoch of the claim, used for fencing
  */
 public record StateClaim(ChildKey key, long startId, long epoch) {
 }

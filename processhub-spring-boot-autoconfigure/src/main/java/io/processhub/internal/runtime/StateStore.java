@@ -6,36 +6,34 @@ import io.processhub.ChildKey;
 import io.processhub.runtime.StoredState;
 
 /**
- * Port to the state of children: one entry for each child, shared by all nodes, backed
- * up. A claim that has opened an entry shuts out all with smaller epochs. No method
- * blocks; each fails after a time limit, and what failed may still be carried out later.
- * Stages may be completed on threads that must not be blocked. May be used from any
- * thread.
+ * Port to the state of children, with one entry per child. The store is shared by all
+ * nodes and has backups. Once a claim has opened an entry, all claims with lower epochs
+ * are fenced.
+ * <p>
+ * Implementations are thread-safe and never block. Each operation fails after a timeout,
+ * but may still be applied later. Stages may be completed on threads that must not be
+ * blocked.
  */
 public interface StateStore {
 
     /**
-     * Reads the newest state, and refuses from now on what is written under smaller
-     * epochs.
-     * @return the state as it now stands; the claim is refused if that has a greater
-     * epoch
+     * Read the latest state, and reject subsequent writes with lower epochs.
+     * @return the current state; if its epoch is higher, the claim has been rejected
      */
     CompletionStage<StoredState> open(StateClaim claim);
 
     /**
-     * Writes a state, unless one is there that is as new or newer.
-     * @param version greater than all that were written under this claim
-     * @return epoch and version as they now stand; those of the claim if the state was
-     * written, or has been before
+     * Write a state, unless the stored state is at least as new.
+     * @param version a version higher than any written under this claim
+     * @return the current epoch and version, which match the request if the state was
+     * written by this or an earlier attempt
      */
     CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes);
 
-    /**
-     * Forgets the state of a child that was stopped, unless a later epoch has opened it.
-     */
+    /** Delete the state of a stopped child, unless a later epoch has opened it. */
     CompletionStage<?> forget(ChildKey key, long epoch);
 
-    /** How new an entry is. */
+    /** The epoch and version of an entry. */
     record Stamp(long epoch, long version) {
     }
 

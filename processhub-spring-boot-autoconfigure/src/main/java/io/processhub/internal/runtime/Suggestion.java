@@ -3,16 +3,16 @@ package io.processhub.internal.runtime;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** Finds what somebody may have meant. */
+/** Suggests corrections for misspelled names. */
 public final class Suggestion {
 
     private Suggestion() {
     }
 
     /**
-     * Sentence with the word most like the given one, such as
-     * <code>; did you mean 'cold-swap'?</code>
-     * @return empty if no word is like it: too much of it would have to change
+     * Return a message suffix that suggests the most similar known word, such as <code>;
+     * did you mean 'cold-swap'?</code>
+     * @return the suffix, or an empty string if no word is similar enough
      */
     public static String didYouMean(String given, Collection<String> known) {
         return known.stream()
@@ -23,16 +23,13 @@ public final class Suggestion {
             .orElse("");
     }
 
-    /** Two letters may always differ: so many do when they have changed places. */
+    /** Allow a distance of at least two, which is the cost of swapping two letters. */
     private static boolean isLike(String given, String word) {
         int distance = distance(given, word);
         return distance < word.length() && distance <= Math.max(2, Math.max(given.length(), word.length()) / 3);
     }
 
-    /**
-     * Letters to insert, delete or replace to get from one word to the other, whatever
-     * their case.
-     */
+    /** Return the Levenshtein distance between two words, ignoring case. */
     static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {

@@ -26,8 +26,8 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What is wrong with arguments, in one sentence: which property, its value, and what was
- * expected.
+ * Describes invalid arguments in one sentence that gives the property, its value, and
+ * what was expected.
  */
 public final class ArgsError {
 
@@ -36,13 +36,13 @@ public final class ArgsError {
     private ArgsError() {
     }
 
-    /** Why an object cannot become JSON. */
+    /** Describe why an object cannot be serialized as JSON. */
     static String ofObject(Object args, JacksonException ex) {
-        return args.getClass().getName() + " (expected: what JSON can carry; " + location(ex, ": ") + rootMessage(ex)
+        return args.getClass().getName() + " (expected: a value that can be serialized as JSON; " + location(ex, ": ") + rootMessage(ex)
                 + ")";
     }
 
-    /** Why text is no JSON, or does not fit a type. */
+    /** Describe why a string is not valid JSON or does not match a type. */
     static String of(String json, Type type, JacksonException ex) {
         try {
             return of(ValueJson.PLAIN.tree(json), ResolvableType.forType(type).resolve(Object.class), ex);
@@ -80,7 +80,10 @@ public final class ArgsError {
         return what + " cannot be read: " + ex.getOriginalMessage();
     }
 
-    /** Of a value that Kotlin misses, its module names the owner. */
+    /**
+     * Return the expected type. For a missing value, Jackson's Kotlin module reports the
+     * declaring class instead of the property's type.
+     */
     private static Class<?> target(MismatchedInputException mismatch, Class<?> type) {
         Class<?> target = mismatch.getTargetType();
         Field missing = (target != null && mismatch instanceof InvalidNullException none)
@@ -89,8 +92,8 @@ public final class ArgsError {
     }
 
     /**
-     * Jackson calls a record's constructor before it looks for what is left: a misspelt
-     * name comes out as one that is missing.
+     * Look for a misspelled property. Jackson calls a record's constructor before it
+     * checks for unknown properties, so a misspelled name surfaces as a missing value.
      */
     private static @Nullable String misspelt(JsonNode tree, Class<?> type, JacksonException ex) {
         List<JacksonException.Reference> path = ex.getPath();
@@ -113,7 +116,7 @@ public final class ArgsError {
         return path + ": no such property (expected: one of " + known + Suggestion.didYouMean(name, known) + ")";
     }
 
-    /** What the constructor of a record, or of a class of Kotlin's, takes. */
+    /** Return the constructor properties of a record or Kotlin class. */
     private static List<String> properties(Class<?> type) {
         if (KotlinDetector.isKotlinType(type)) {
             return Arrays.stream(type.getDeclaredFields())
@@ -125,7 +128,7 @@ public final class ArgsError {
                 : List.of();
     }
 
-    /** What the type's own constructor threw. */
+    /** Return the exception thrown by the type's own constructor, if any. */
     private static @Nullable Throwable ownFailure(JacksonException ex) {
         if (ex instanceof InvalidFormatException) {
             return null;
@@ -176,7 +179,7 @@ public final class ArgsError {
         return (text.length() <= LONGEST) ? text : text.substring(0, LONGEST) + "…";
     }
 
-    /** What a type looks like to somebody who writes JSON or YAML. */
+    /** Describe a type in terms that suit the author of a JSON or YAML document. */
     static String expected(Class<?> type) {
         if (type.isEnum()) {
             return "one of " + Arrays.toString(type.getEnumConstants());

@@ -11,18 +11,20 @@ import tools.jackson.core.JacksonException;
 import org.springframework.core.ResolvableType;
 
 /**
- * Arguments of children as JSON and back, with messages for whoever wrote them.
+ * Converts the arguments of children to and from JSON, with error messages that are meant
+ * for the author of the arguments.
  *
- * @param json how they travel
+ * @param json the JSON codec
  */
 public record ArgsJson(ValueJson json) {
 
     /**
-     * Arguments as JSON, after they were read back once. What came as text or as a map
-     * must not have properties that the type lacks; in arguments of the type itself these
-     * are harmless, being what it computes.
-     * @param args an instance of the type, JSON, or anything that binds to the type
-     * @throws ChildTypes.InvalidArgsException if they do not fit, or are too large
+     * Serialize arguments and verify that they can be read back. Arguments that are given
+     * as JSON or as a map must not have unknown properties. In an instance of the
+     * declared type, such properties are computed values and are harmless.
+     * @param args an instance of the type, JSON, or any value that binds to the type
+     * @throws ChildTypes.InvalidArgsException if the arguments do not match the type or
+     * are too large
      */
     public Json encode(@Nullable Object args, ResolvableType declared) {
         Type type = DeclaredTypes.of(declared);
@@ -83,9 +85,9 @@ public record ArgsJson(ValueJson json) {
     }
 
     /**
-     * Arguments from JSON that {@link #encode} wrote, perhaps on a member with a newer
-     * version of their type: what the type lacks is ignored.
-     * @throws ChildTypes.InvalidArgsException if they do not fit
+     * Deserialize arguments that {@link #encode} wrote. Unknown properties are ignored,
+     * because the writer may have had a newer version of the type.
+     * @throws ChildTypes.InvalidArgsException if the arguments do not match the type
      */
     public @Nullable Object decode(Json json, ResolvableType type) {
         return read(json.text(), DeclaredTypes.of(type));

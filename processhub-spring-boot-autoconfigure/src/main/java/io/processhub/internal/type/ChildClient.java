@@ -32,7 +32,10 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
-/** A child as one of its interfaces: each method is a call to wherever it runs. */
+/**
+ * A proxy for one of a child's interfaces. Each invocation becomes a call to the child,
+ * on whichever member it runs.
+ */
 public final class ChildClient implements InvocationHandler {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -56,7 +59,7 @@ public final class ChildClient implements InvocationHandler {
             .filter((method) -> !method.isBridge() && Target.canReply(method))
             .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method, timeout)));
         if (this.targets.isEmpty()) {
-            // an interface may have such methods for others than callers of children
+            // Unsupported methods are tolerated only if another method can be called.
             Arrays.stream(api.getMethods()).filter((method) -> !method.isDefault()).findFirst().ifPresent((method) -> {
                 throw new IllegalArgumentException(Target.refusal(method));
             });
@@ -64,10 +67,10 @@ public final class ChildClient implements InvocationHandler {
     }
 
     /**
-     * Makes a client.
-     * @param json how values of its calls travel
-     * @throws IllegalArgumentException if {@code api} is no interface, or a timeout no
-     * duration
+     * Create a proxy for a child.
+     * @param json the codec for arguments and replies
+     * @throws IllegalArgumentException if {@code api} is not an interface, or a timeout
+     * is not a valid duration
      */
     public static <T> T of(Class<T> api, ChildKey key, @Nullable Duration timeout, Caller calls, ValueJson json) {
         if (!api.isInterface()) {
@@ -77,26 +80,26 @@ public final class ChildClient implements InvocationHandler {
                 new ChildClient(api, key, timeout, calls, json)));
     }
 
-    /** Makes calls. */
+    /** Sends calls to children. */
     public interface Caller {
 
-        /** Calls a method of a child. */
+        /** Call a method of a child. */
         public CompletableFuture<@Nullable Object> call(ChildKey key, Signature method, @Nullable Object[] args,
                 Duration timeout);
 
     }
 
     /**
-     * A method of a child as its callers know it.
+     * The signature of a child's method, as seen by its callers.
      *
-     * @param id see {@link ChildMethods#id}
-     * @param parameters as they are declared
-     * @param reply what the answer is read as
+     * @param id the method ID; see {@link ChildMethods#id}
+     * @param parameters the declared parameter types
+     * @param reply the type to which the reply is deserialized
      */
     public record Signature(String id, Type[] parameters, Type reply) {
     }
 
-    /** What a method is to the child. */
+    /** Describes how an interface method is called on the child. */
     private record Target(Signature signature, boolean later, Duration timeout) {
 
         static Target of(Class<?> api, Method method, @Nullable Duration timeout) {
@@ -110,10 +113,10 @@ public final class ChildClient implements InvocationHandler {
 
         static String refusal(Method method) {
             return "return type of " + method + " (expected: a value, void, CompletableFuture, CompletionStage or"
-                    + " Future, or a type of Reactor's if that is on the class path)";
+                    + " Future, or a reactive type if Reactor is on the class path)";
         }
 
-        /** Whether what it declares can be answered from far away. */
+        /** Return whether the method's return type is supported for remote calls. */
         static boolean canReply(Method method) {
             Class<?> type = method.getReturnType();
             if (KotlinDetector.isSuspendingFunction(method)) {
@@ -123,7 +126,7 @@ public final class ChildClient implements InvocationHandler {
                     : !isStream(type) || ReactiveReturnAdapter.isKnown(type);
         }
 
-        /** What gives values one after the other, such as Reactor's types. */
+        /** Return whether the type is a stream or a publisher, such as a Reactor type. */
         private static boolean isStream(Class<?> type) {
             return BaseStream.class.isAssignableFrom(type) || Flow.Publisher.class.isAssignableFrom(type)
                     || DeclaredTypes.interfaces(type)
@@ -189,9 +192,9 @@ public final class ChildClient implements InvocationHandler {
     }
 
     /**
-     * Only the child knows whether its class does what the interface does by itself in
-     * another way. If not, it is done here, as is what takes something that cannot
-     * travel.
+     * Invoke a default method. Only the child's member knows whether the child overrides
+     * it, so the call is sent there first. The default implementation runs locally if the
+     * child does not override it, or if the arguments cannot be serialized.
      */
     private @Nullable Object ofDefault(Object proxy, Method method, @Nullable Object[] args, Target target)
             throws Throwable {
@@ -209,11 +212,11 @@ public final class ChildClient implements InvocationHandler {
         }
     }
 
-    /** Carries out a default method, also that of an interface that is not public. */
+    /** Run a default implementation locally, even if its interface is not public. */
     private static @Nullable Object ofItself(Object proxy, Method method, @Nullable Object[] args) throws Throwable {
         Class<?> api = method.getDeclaringClass();
         if (Modifier.isPublic(api.getModifiers())) {
-            // those of the JDK let nobody look into them
+            // JDK interfaces do not allow a private lookup.
             return InvocationHandler.invokeDefault(proxy, method, args);
         }
         return MethodHandles.privateLookupIn(api, MethodHandles.lookup())
@@ -259,14 +262,17 @@ public final class ChildClient implements InvocationHandler {
         };
     }
 
-    /** The exception is made anew, so that it tells where the call came from. */
+    /**
+     * Wait for the reply. A {@link ChildCallException} is recreated so that its stack
+     * trace shows the caller.
+     */
     private static @Nullable Object await(CompletableFuture<@Nullable Object> answer) {
         try {
             return answer.get();
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for a child's answer", ex);
+            throw new IllegalStateException("Interrupted while waiting for a child's reply", ex);
         }
         catch (ExecutionException ex) {
             throw switch (ex.getCause()) {

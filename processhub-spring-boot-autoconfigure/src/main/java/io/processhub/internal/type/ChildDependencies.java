@@ -29,12 +29,15 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Looks whether the beans are there that prototypes need, as Spring does for singletons
- * when an application starts. Builds none.
+ * Verifies at startup that the dependencies of prototype beans can be resolved, as Spring
+ * does for singletons. It does not create any beans.
  */
 final class ChildDependencies {
 
-    /** May be empty, or are only built to be looked at. */
+    /**
+     * Dependency types that are skipped, because they may be empty or resolving them
+     * would create beans.
+     */
     private static final List<Class<?>> LENIENT = List.of(Optional.class, Collection.class, Map.class);
 
     private final ConfigurableListableBeanFactory beans;
@@ -46,8 +49,8 @@ final class ChildDependencies {
     }
 
     /**
-     * Looks at a prototype, and at those that it needs.
-     * @throws UnsatisfiedDependencyException if something is missing
+     * Verify a prototype bean and, recursively, the uninstantiated beans that it needs.
+     * @throws UnsatisfiedDependencyException if a dependency is missing
      */
     void require(String beanName) {
         if (!this.seen.add(beanName) || !this.beans.containsBeanDefinition(beanName)
@@ -68,7 +71,7 @@ final class ChildDependencies {
         }
     }
 
-    /** A scan of the class path knows classes by their names. */
+    /** Load the bean class, because classpath scanning records only its name. */
     private void resolveClass(RootBeanDefinition definition) {
         try {
             definition.resolveBeanClass(this.beans.getBeanClassLoader());
@@ -83,7 +86,10 @@ final class ChildDependencies {
         return autowired != null && autowired.required();
     }
 
-    /** The method or constructor that Spring calls; null if it needs nothing. */
+    /**
+     * Return the factory method or constructor that Spring calls, or {@code null} if
+     * there are no parameters to check.
+     */
     private static @Nullable Executable maker(RootBeanDefinition definition) {
         if (definition.getFactoryMethodName() != null) {
             return definition.getResolvedFactoryMethod();
@@ -127,7 +133,7 @@ final class ChildDependencies {
         }
     }
 
-    /** Asks for a bean, and takes none that has to be built. */
+    /** Resolves a dependency, but aborts instead of creating a bean. */
     private final class Question extends DependencyDescriptor {
 
         @Serial
@@ -151,7 +157,7 @@ final class ChildDependencies {
 
     }
 
-    /** There is a bean, though not built. */
+    /** Signals that a matching bean is defined but has not been created. */
     private static final class FoundException extends RuntimeException {
 
         @Serial

@@ -98,13 +98,13 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
     }
 
     /**
-     * Return the subscriptions of a bean, or null if it is defined in another context.
+     * Return the subscriptions of a bean, or {@code null} if another context defines it.
      */
     @Nullable ChildBean find(String beanName) {
         return this.children.get(beanName);
     }
 
-    /** A bean definition with {@link HubProcess}, and its running instances. */
+    /** A bean definition annotated with {@link HubProcess}, and its running instances. */
     final class ChildBean {
 
         private final String name;
@@ -121,8 +121,8 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /**
-         * Register the listeners of a class, once. A bean method may reveal the class
-         * only when it returns an instance.
+         * Register the listeners of a class, once. For a bean method, the actual class
+         * may be known only after the method has returned an instance.
          */
         void inspect(Class<?> type) {
             this.inspected.computeIfAbsent(type, (_) -> {
@@ -136,7 +136,8 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /**
-         * Only Spring's processor can set up conditions, so it gets a view of one bean.
+         * Register the listener methods. Only Spring's own processor can set up their
+         * conditions, so it is run against a context that contains just this bean.
          */
         private void registerMethods(Class<?> type) {
             DefaultListableBeanFactory beans = new DefaultListableBeanFactory(context().getBeanFactory());
@@ -166,7 +167,9 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
 
     }
 
-    /** Shows other beans, but shares its listeners and events with the real context. */
+    /**
+     * A context with its own beans that delegates listeners and events to the real one.
+     */
     private static final class ContextView extends GenericApplicationContext {
 
         private final ConfigurableApplicationContext real;

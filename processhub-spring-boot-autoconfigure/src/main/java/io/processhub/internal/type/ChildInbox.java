@@ -8,9 +8,9 @@ public interface ChildInbox {
 
     /**
      * Queue a task without blocking.
-     * @param operation its name, for logs and traces
-     * @param task receives the bean of the child
-     * @return whether it was executed, which it is only while the child is active
+     * @param operation the name of the task, for logs and traces
+     * @param task the task, which receives the child's bean
+     * @return whether the task was executed, which happens only while the child is active
      */
     CompletableFuture<Boolean> submit(String operation, Consumer<Object> task);
 

@@ -23,15 +23,17 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * What can be called of a child type: its {@link MessageReceiver#receive}, and the
- * methods of the interfaces of the application that it implements.
+ * The callable methods of a child type: {@link MessageReceiver#receive}, and the methods
+ * of the application interfaces that the type implements.
  */
 public final class ChildMethods {
 
-    /** Stands for {@link MessageReceiver#receive}. */
+    /** The method ID of {@link MessageReceiver#receive}. */
     public static final String RECEIVE = "";
 
-    /** Stands for {@link io.processhub.Handover#merge}, of which the hub makes use. */
+    /**
+     * The method ID of {@link io.processhub.Handover#merge}, which the hub itself calls.
+     */
     public static final String MERGE = "#merge";
 
     private static final PerType<ChildMethods> KNOWN = new PerType<>(ChildMethods::new);
@@ -42,7 +44,10 @@ public final class ChildMethods {
 
     private final boolean concurrent;
 
-    /** Whether the newest child of the type has run without a question for too long. */
+    /**
+     * Whether the most recent child of this type failed to signal in time that it was
+     * ready for calls, which it does by checking whether it is active.
+     */
     private volatile boolean silent;
 
     private ChildMethods(ResolvableType type) {
@@ -58,12 +63,12 @@ public final class ChildMethods {
         }
     }
 
-    /** What can be called of a bean that is declared as a type. */
+    /** Return the callable methods of a bean with the given declared type. */
     public static ChildMethods of(ResolvableType type) {
         return KNOWN.get(type);
     }
 
-    /** Whether members can be called by the methods of this interface. */
+    /** Return whether the methods of an interface can be called through the hub. */
     static boolean isCallable(Class<?> api) {
         String name = api.getPackageName();
         return !name.startsWith("java.") && !name.startsWith("javax.") && !name.startsWith("org.springframework.")
@@ -71,7 +76,8 @@ public final class ChildMethods {
     }
 
     /**
-     * What an interface does by itself is done by whoever calls, see {@link ChildClient}.
+     * Return whether the child implements the method itself. Default methods that it does
+     * not override run in the caller; see {@link ChildClient}.
      */
     private boolean isOfChild(Method method) {
         if (Modifier.isStatic(method.getModifiers()) || method.isBridge()) {
@@ -82,7 +88,7 @@ public final class ChildMethods {
                     .getDeclaringClass() != method.getDeclaringClass();
     }
 
-    /** An interface may say more exactly than another one what a method replies. */
+    /** Add a method. If an interface narrows a return type, the narrower one is used. */
     private void add(Class<?> api, Method method) {
         this.targets.merge(id(api, method), target(method), (one,
                 other) -> one.method().getReturnType().isAssignableFrom(other.method().getReturnType()) ? other : one);
@@ -94,14 +100,14 @@ public final class ChildMethods {
         return new Target(method, parameters(method, owner), reply(method, owner));
     }
 
-    /** What the arguments of a method are, as a class or interface means it. */
+    /** Return a method's parameter types, with generics resolved against the owner. */
     static Type[] parameters(Method method, ResolvableType owner) {
         return Arrays.stream(method.getGenericParameterTypes())
             .map((parameter) -> DeclaredTypes.of(parameter, owner))
             .toArray(Type[]::new);
     }
 
-    /** What a method replies, if need be later. */
+    /** Return the type of a method's reply, unwrapping futures and reactive types. */
     static Type reply(Method method, ResolvableType owner) {
         ResolvableType type = ResolvableType.forType(method.getGenericReturnType(), owner);
         if (ReactiveReturnAdapter.isKnown(method.getReturnType())) {
@@ -111,7 +117,7 @@ public final class ChildMethods {
                 || CompletionStage.class.isAssignableFrom(method.getReturnType()) ? type.getGeneric(0) : type);
     }
 
-    /** Name of a method on its way between members. */
+    /** Return the ID that identifies a method in messages between members. */
     static String id(Class<?> api, Method method) {
         return api.getName() + '#' + method.getName()
                 + Arrays.stream(method.getParameterTypes())
@@ -123,7 +129,9 @@ public final class ChildMethods {
         return this.concurrent;
     }
 
-    /** Whether its children hardly ask whether they may go on, as far as is known. */
+    /**
+     * Return whether children of this type appear not to check whether they are active.
+     */
     public boolean isSilent() {
         return this.silent;
     }
@@ -134,31 +142,33 @@ public final class ChildMethods {
         }
     }
 
-    /** Finds a method by its name on the way; null if there is none. */
+    /** Return the method with the given ID, or {@code null} if there is none. */
     public @Nullable Target find(String id) {
         return this.targets.get(id);
     }
 
-    /** Why a method is not there. */
+    /** Describe why no method has the given ID. */
     public String missing(String id) {
         if (id.equals(RECEIVE)) {
-            return this.type.toClass().getName() + " implements no " + MessageReceiver.class.getSimpleName()
-                    + ", so it cannot be told or asked anything";
+            return this.type.toClass().getName() + " does not implement " + MessageReceiver.class.getSimpleName()
+                    + ", so it cannot receive messages from tell or ask";
         }
         return this.type.toClass().getName() + " has no method " + id + " in an interface that it implements";
     }
 
     /**
-     * A method that can be called.
+     * A callable method.
      *
-     * @param types what its arguments are read as
-     * @param reply what it replies, if need be later, as it is declared
+     * @param method the method to invoke
+     * @param types the types to which the arguments are deserialized
+     * @param reply the declared type of the reply, with futures and reactive types
+     * unwrapped
      */
     public record Target(Method method, Type[] types, Type reply) {
 
         /**
-         * Calls it.
-         * @throws Throwable what it throws
+         * Invoke the method.
+         * @throws Throwable any exception that the method throws
          */
         public @Nullable Object call(Object bean, @Nullable Object[] args) throws Throwable {
             try {

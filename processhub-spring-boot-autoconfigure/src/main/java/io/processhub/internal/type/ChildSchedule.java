@@ -20,8 +20,9 @@ import org.springframework.scheduling.support.PeriodicTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * The scheduled methods of one incarnation. Each has a virtual thread that queues a tick
- * and awaits it, so ticks never pile up and a slow child delays no other.
+ * Runs the scheduled methods of one incarnation. Each method has a virtual thread that
+ * queues one execution and waits for it, so executions never pile up and a slow child
+ * does not delay other children.
  */
 final class ChildSchedule {
 
@@ -39,7 +40,8 @@ final class ChildSchedule {
     }
 
     /**
-     * Start the schedule, or retry the ticks that were due while the child was inactive.
+     * Start the schedule, or retry the executions that became due while the child was
+     * inactive.
      */
     synchronized void activate() {
         if (this.threads.isEmpty() && !this.closed) {
@@ -60,7 +62,7 @@ final class ChildSchedule {
                 Instant started = Instant.now();
                 while (!this.inbox.submit(operation, (_) -> task.getRunnable().run()).get()) {
                     awaitRetry();
-                    // Do not catch up on the ticks that were missed in the meantime.
+                    // Do not catch up on executions that were missed in the meantime.
                     due = Instant.now();
                 }
                 history.update(due, started, Instant.now());

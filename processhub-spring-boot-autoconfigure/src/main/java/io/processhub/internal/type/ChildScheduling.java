@@ -26,8 +26,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Hides children from Spring's scheduler, which would start their {@link Scheduled}
- * methods as soon as the bean is built. Spring runs post-processors of this kind after
- * all others, so this one comes directly before the scheduler's.
+ * methods as soon as the bean is created. Spring runs every {@link
+ * MergedBeanDefinitionPostProcessor} after the other post-processors, so implementing
+ * that interface places this one directly before the scheduler's.
  */
 public final class ChildScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, Ordered {
 
@@ -82,7 +83,8 @@ public final class ChildScheduling implements MergedBeanDefinitionPostProcessor,
     }
 
     /**
-     * Return the schedule of a child; null if it has none or scheduling is not enabled.
+     * Return the schedule of a child, or {@code null} if it has no scheduled methods or
+     * scheduling is not enabled.
      */
     @Nullable ChildSchedule schedule(Object bean, String name, ChildInbox inbox) {
         if (!isScheduled(bean) || processors().noneMatch(ScheduledAnnotationBeanPostProcessor.class::isInstance)) {

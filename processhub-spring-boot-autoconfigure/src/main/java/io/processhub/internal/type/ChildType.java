@@ -17,23 +17,23 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
 /**
- * One class or bean method annotated with {@link HubProcess}, as a bean definition of the
- * application.
+ * The bean definition of a class or bean method that is annotated with {@link
+ * HubProcess}.
  *
- * @param name value of the annotation
- * @param beanName bean that is built for each incarnation
- * @param type its class, as far as it is known before one is built
- * @param declared the same with its type parameters, which a bean method may know
- * @param argsType what {@code A} of its {@code ChildProcess<A>} stands for
- * @param beans where the bean is defined
+ * @param name the value of the annotation
+ * @param beanName the name of the bean that is created for each incarnation
+ * @param type the bean class, as far as it is known without creating an instance
+ * @param declared the bean type with its generics, which a bean method may declare
+ * @param argsType the type argument {@code A} of {@code ChildProcess<A>}
+ * @param beans the bean factory that defines the bean
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans) {
 
     /**
-     * Looks at a bean definition.
-     * @param type class of the bean
-     * @throws HubStartException if it cannot be a child type
+     * Validate a bean definition and create its child type.
+     * @param type the bean class
+     * @throws HubStartException if the bean cannot be a child type
      */
     static ChildType of(String name, String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
         if (name.isBlank()) {
@@ -42,22 +42,22 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         }
         if (!ChildProcess.class.isAssignableFrom(type)) {
             throw new HubStartException(
-                    "Child type '" + name + "': " + type.getName() + " is annotated with @HubProcess but is no "
+                    "Child type '" + name + "': " + type.getName() + " is annotated with @HubProcess but does not implement "
                             + ChildProcess.class.getSimpleName() + ".",
-                    "Let it implement " + ChildProcess.class.getName()
+                    "Implement " + ChildProcess.class.getName()
                             + "<A>, where A is a record with its arguments, or Void if it takes none.");
         }
         if (!beans.isPrototype(beanName)) {
             throw new HubStartException(
                     "Child type '" + name + "': bean '" + beanName + "' of " + type.getName() + " has the scope '"
                             + beans.getMergedBeanDefinition(beanName).getScope()
-                            + "', so that all its children would share one instance.",
-                    "Each incarnation of a child needs an instance of its own: remove the other @Scope annotation,"
+                            + "', so all of its children would share one instance.",
+                    "Each incarnation of a child needs its own instance: remove the other @Scope annotation,"
                             + " or add @Scope(\"prototype\") to the @Bean method.");
         }
         if (isBuiltByConstructor(beans.getMergedBeanDefinition(beanName)) && isUndecided(type)) {
             throw new HubStartException("Child type '" + name + "': " + type.getName()
-                    + " has several constructors, and none of them is" + " the one that Spring is to call.",
+                    + " has several constructors, and Spring cannot determine which one to call.",
                     "Annotate one of them with @Autowired.");
         }
         ResolvableType declared = declared(beanName, type, beans);
@@ -69,7 +69,10 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                 && !(definition instanceof AbstractBeanDefinition bean && bean.getInstanceSupplier() != null);
     }
 
-    /** Kotlin's classes have one that counts most. */
+    /**
+     * Return whether Spring cannot select a constructor. For a Kotlin class, Spring uses
+     * the primary constructor.
+     */
     private static boolean isUndecided(Class<?> type) {
         Constructor<?>[] constructors = type.getDeclaredConstructors();
         return constructors.length > 1 && !KotlinDetector.isKotlinType(type)
@@ -79,7 +82,10 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                         .noneMatch(Set.of("Autowired", "Inject")::contains));
     }
 
-    /** A bean method may say what its class does not. */
+    /**
+     * Return the declared type. A bean method may declare generics that the class does
+     * not.
+     */
     private static ResolvableType declared(String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
         ResolvableType declared = beans.getMergedBeanDefinition(beanName).getResolvableType();
         return (declared.resolve() == type) ? declared : ResolvableType.forClass(type);
@@ -89,7 +95,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         return ResolvableType.forType(DeclaredTypes.of(declared.as(ChildProcess.class).getGeneric(0)));
     }
 
-    /** Whether its beans may have state. */
+    /** Return whether instances might implement {@link Handover}. */
     boolean mayHaveState() {
         return this.type.isInterface() || hasState();
     }
@@ -98,7 +104,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         return Handover.class.isAssignableFrom(this.type);
     }
 
-    /** The class and its bean, for people. */
+    /** Describe the class and the bean for use in messages. */
     String description() {
         return this.type.getName() + " (bean '" + this.beanName + "')";
     }

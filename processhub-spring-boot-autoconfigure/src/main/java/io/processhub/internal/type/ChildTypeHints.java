@@ -21,9 +21,9 @@ import org.springframework.beans.factory.support.RegisteredBean;
 import org.springframework.core.ResolvableType;
 
 /**
- * Says for ahead-of-time processing what hubs reach by reflection of each child type:
- * arguments, state and messages, which are JSON on their way, and the interfaces by which
- * it can be called.
+ * Registers ahead-of-time hints for the reflection that hubs use on each child type: its
+ * arguments, state and messages, which are serialized as JSON, and the interfaces through
+ * which it can be called.
  */
 final class ChildTypeHints implements BeanRegistrationAotProcessor {
 

@@ -14,61 +14,67 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Port to the beans: which child types this member knows, and instances of them. May be
- * used from any thread.
+ * Port to the application's beans. Provides the child types that this member knows, and
+ * creates their instances. Implementations are thread-safe.
  */
 public interface ChildTypes {
 
-    /** Names of the child types, sorted. */
+    /** Return the sorted names of the child types. */
     List<String> names();
 
-    /** How values travel between members that know these types. */
+    /** Return the codec for the values that these types exchange between members. */
     default ValueJson json() {
         return ValueJson.PLAIN;
     }
 
     /**
-     * Arguments of a spec as JSON, after a check that they fit its type.
-     * @throws InvalidArgsException if they do not
-     * @throws UnknownTypeException if there is no such type
+     * Validate the arguments of a spec against its type, and serialize them.
+     * @throws InvalidArgsException if the arguments do not match the type
+     * @throws UnknownTypeException if the type does not exist
      */
     Json encode(ChildSpec spec);
 
-    /** Whether arguments that were written before mean the same as those of a spec. */
+    /** Return whether previously serialized arguments are equivalent to the spec's. */
     default boolean isSame(ChildSpec spec, Json written) {
         return written.equals(spec.args());
     }
 
     /**
-     * The spec that a child starts with. Runs on the child's own thread.
-     * @throws RuntimeException if it must not start
+     * Return the spec with which a child starts. Runs on the child's own thread.
+     * @throws RuntimeException if the child must not start
      */
     default ChildSpec customize(ChildSpec spec) {
         return spec;
     }
 
-    /** Whether children of a type may have state; true if it is not known here. */
+    /**
+     * Return whether children of a type might have state; {@code true} if this member
+     * does not know the type.
+     */
     default boolean hasState(String type) {
         return true;
     }
 
-    /** Whether all children of a type have state; false if it is not known here. */
+    /**
+     * Return whether all children of a type have state; {@code false} if this member does
+     * not know the type.
+     */
     default boolean surelyHasState(String type) {
         return false;
     }
 
     /**
-     * Whether children of a type compute for long, and have threads of the machine; false
-     * if it is not known here.
+     * Return whether children of a type are CPU-bound and therefore run on platform
+     * threads; {@code false} if this member does not know the type.
      */
     default boolean computes(String type) {
         return false;
     }
 
     /**
-     * Builds a bean for one incarnation of a child, and its arguments. Runs on the
+     * Create the bean and the arguments for one incarnation of a child. Runs on the
      * child's own thread.
-     * @throws Exception whatever kept the bean from being built
+     * @throws Exception if the bean cannot be created
      */
     Instance create(ChildSpec spec) throws Exception;
 
@@ -81,21 +87,18 @@ public interface ChildTypes {
         };
     }
 
-    /** A bean for one incarnation. */
+    /** The bean of one incarnation. */
     interface Instance {
 
         ChildProcess<@Nullable Object> process();
 
         @Nullable Object args();
 
-        /** The child begins, and its bean may learn of it what it likes. */
+        /** Make the full context available to the bean when the child starts. */
         default void begin(ChildContext<@Nullable Object> child) {
         }
 
-        /**
-         * What the bean is, with all that is known of its type parameters, whatever it is
-         * wrapped in.
-         */
+        /** Return the type of the bean behind any proxy, with all known generics. */
         default ResolvableType type() {
             return ResolvableType.forClass(ClassUtils.getUserClass(AopUtils.getTargetClass(process())));
         }
@@ -104,16 +107,16 @@ public interface ChildTypes {
         default void attach(ChildInbox inbox) {
         }
 
-        /** The child runs in the active role, for the first time or again. */
+        /** Notify the instance that the child has become active, initially or again. */
         default void activate() {
         }
 
-        /** Calls the destroy callbacks of the bean. */
+        /** Invoke the bean's destroy callbacks. */
         void destroy();
 
     }
 
-    /** The arguments of a spec do not fit its type. */
+    /** Thrown when the arguments of a spec do not match its type. */
     final class InvalidArgsException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;
@@ -124,7 +127,7 @@ public interface ChildTypes {
 
     }
 
-    /** No child type has the name of a spec's type. */
+    /** Thrown when a spec names a child type that does not exist. */
     final class UnknownTypeException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;

@@ -11,8 +11,9 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bean is given of its child as it is built, perhaps before the child has come
- * here: the name, arguments and metadata at once, everything else when it begins.
+ * The {@link ChildContext} that is injected into a child's bean while it is created,
+ * which can happen before the child has moved to this member. The key, arguments and
+ * metadata are available immediately, and everything else once the child has started.
  */
 public final class EarlyContext implements ChildContext<@Nullable Object> {
 
@@ -23,15 +24,15 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     private volatile @Nullable ChildContext<@Nullable Object> begun;
 
     /**
-     * Context of a child that has not begun.
-     * @param args as the child is given them
+     * Create the context of a child that has not started yet.
+     * @param args the deserialized arguments
      */
     public EarlyContext(ChildSpec spec, @Nullable Object args) {
         this.spec = spec;
         this.args = args;
     }
 
-    /** The child knows everything of itself from now on. */
+    /** Delegate to the context of the running child from now on. */
     public void begin(ChildContext<@Nullable Object> child) {
         this.begun = child;
     }
@@ -39,8 +40,8 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     private ChildContext<@Nullable Object> begun() {
         ChildContext<@Nullable Object> child = this.begun;
         if (child == null) {
-            throw new IllegalStateException("child '" + key()
-                    + "' is being built (expected: key, args and metadata only, until it is given its state or runs)");
+            throw new IllegalStateException("The bean of child '" + key() + "' is still being created. Only key(), args()"
+            + " and metadata() are available until the child receives its state or starts running.");
         }
         return child;
     }

@@ -18,9 +18,9 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * What methods of children answer as Reactor's types, or as others that Spring turns into
- * these. A call is made when somebody subscribes, and gives all values at once, when the
- * last one is there.
+ * Supports child methods that return a Reactor type, or another reactive type that Spring
+ * can adapt. The call is made on subscription, and all values are emitted together once
+ * the child has produced the last one.
  */
 public final class ReactiveReturnAdapter {
 
@@ -30,19 +30,19 @@ public final class ReactiveReturnAdapter {
     private ReactiveReturnAdapter() {
     }
 
-    /** Whether this is a type of values to come. Futures are others' business. */
+    /** Return whether the type is a supported reactive type. Futures are not included. */
     static boolean isKnown(Class<?> type) {
         return HAS_REACTOR && Reactor.adapter(type) != null;
     }
 
-    /** As what the values of such a type travel. */
+    /** Return the type in which the values of a reactive type are transferred. */
     static ResolvableType content(ResolvableType type) {
         return Reactor.content(type);
     }
 
     /**
-     * The future of an answer that is to come; null if it is there.
-     * @param limit how long a publisher may take
+     * Return a future for an asynchronous result, or {@code null} for a plain value.
+     * @param limit the time for which the caller waits for a publisher
      */
     public static @Nullable CompletionStage<?> future(@Nullable Object answer, Duration limit) {
         if (answer instanceof CompletionStage<?> stage) {
@@ -51,12 +51,12 @@ public final class ReactiveReturnAdapter {
         return (HAS_REACTOR && answer != null) ? Reactor.future(answer, limit) : null;
     }
 
-    /** Makes a call for whoever subscribes. */
+    /** Return a publisher of the given type that makes the call on each subscription. */
     static Object of(Class<?> type, Supplier<CompletableFuture<@Nullable Object>> call) {
         return Reactor.publisher(type, call);
     }
 
-    /** Apart from the rest, which runs without these classes. */
+    /** Inner class that avoids a hard dependency on Reactor. */
     private static final class Reactor {
 
         static @Nullable ReactiveAdapter adapter(Class<?> type) {
@@ -80,7 +80,7 @@ public final class ReactiveReturnAdapter {
             }
             Publisher<?> publisher = adapter.toPublisher(answer);
             Mono<?> all = adapter.isMultiValue() ? Flux.from(publisher).collectList() : Mono.from(publisher);
-            // whoever waits gives up first, and says so
+            // The extra second lets the caller time out first and report the timeout.
             return all.timeout(limit.plusSeconds(1)).toFuture();
         }
 

@@ -39,18 +39,19 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * The child types of a hub among the bean definitions of an application: all whose class
- * or bean method carries {@link HubProcess}, unless that names another hub.
+ * Finds the child types of a hub in the application's bean definitions. A bean is
+ * included if its class or bean method is annotated with {@link HubProcess} and the
+ * annotation does not name another hub.
  */
 public final class SpringChildTypes
         implements ChildTypes, SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
 
     private static final Logger log = EscapingLogger.of(SpringChildTypes.class);
 
-    /** Qualifier of the modules by which an application says how its values travel. */
+    /** Qualifier of the Jackson modules that customize the hub's serialization. */
     private static final String JSON = "processhub";
 
-    /** What the bean that is being built may be given of its child. */
+    /** The context to inject into the bean that the current thread is creating. */
     private static final ScopedValue<EarlyContext> BUILDING = ScopedValue.newInstance();
 
     private final ConfigurableListableBeanFactory beans;
@@ -68,14 +69,15 @@ public final class SpringChildTypes
     private final Set<String> computing = new HashSet<>();
 
     /**
-     * Finds the child types of a hub, also those in contexts above the one of the hub. No
-     * bean is created for it.
-     * @param hub name of the hub
-     * @param hubs names of all hubs of the application
-     * @param maxMessageSize most bytes of what children are given and answer, 1 to 1 GB
-     * @throws IllegalArgumentException if that is another number
-     * @throws HubStartException if one cannot be used, names an unknown hub, or has the
-     * name of another one
+     * Find the child types of a hub, including those in parent contexts, without creating
+     * their beans.
+     * @param hub the name of the hub
+     * @param hubs the names of all hubs in the application
+     * @param maxMessageSize the maximum size of arguments and replies, from 1 byte to 1
+     * GB
+     * @throws IllegalArgumentException if the size is out of range
+     * @throws HubStartException if a child type is invalid, names an unknown hub, or has
+     * the same name as another one
      */
     public SpringChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs, int maxMessageSize) {
         this.beans = beans;
@@ -123,7 +125,7 @@ public final class SpringChildTypes
         }
     }
 
-    /** Takes a bean that carries the annotation. */
+    /** Callback for each bean that is annotated with {@link HubProcess}. */
     @FunctionalInterface
     interface Found {
 
@@ -132,8 +134,8 @@ public final class SpringChildTypes
     }
 
     /**
-     * Tells of child types in a context below the one of the hub, which comes and goes
-     * while the hub runs: it cannot know them.
+     * Warn about child types in a child application context. The hub cannot use them,
+     * because such a context can be created and closed while the hub runs.
      */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
@@ -141,9 +143,9 @@ public final class SpringChildTypes
                 && context.getBeanFactory() != this.beans && !hasHub(context.getBeanFactory())) {
             annotated(context.getBeanFactory(), (name, annotation, type) -> {
                 if (!this.types.containsKey(annotation.value())) {
-                    log.warn("no child of type '{}' can start: {} (bean '{}') is in a child context of the application"
-                            + " context that has the hub. Register it there, or let the child context have the hub",
-                            annotation.value(), type.getName(), name);
+                    log.warn("Children of type '{}' cannot start: {} (bean '{}') is defined in a child context of the"
+                    + " hub's application context. Define it in the hub's context, or run the hub in the child context",
+                    annotation.value(), type.getName(), name);
                 }
             });
         }
@@ -151,14 +153,16 @@ public final class SpringChildTypes
 
     private static ChildContext<?> building() {
         if (!BUILDING.isBound()) {
-            throw new NoSuchBeanDefinitionException(ChildContext.class, "only a child has one, when it is built");
+            throw new NoSuchBeanDefinitionException(ChildContext.class, "it can be injected only while a child's bean is being created");
         }
         return BUILDING.get();
     }
 
     /**
-     * Looks whether all is there that children need, as they are built much later.
-     * @throws org.springframework.beans.factory.UnsatisfiedDependencyException if not
+     * Verify the dependencies of all child types now, because their beans are created
+     * much later.
+     * @throws org.springframework.beans.factory.UnsatisfiedDependencyException if a
+     * dependency is missing
      */
     @Override
     public void afterSingletonsInstantiated() {
@@ -171,11 +175,11 @@ public final class SpringChildTypes
         String wanted = annotation.hub();
         if (!wanted.isEmpty() && !hubs.contains(wanted)) {
             throw new HubStartException(
-                    "Child type '" + annotation.value() + "', " + type.getName() + ", is of hub '" + wanted
-                            + "', and there is no such hub (expected: one of " + hubs + ")"
+                    "Child type '" + annotation.value() + "', " + type.getName() + ", belongs to hub '" + wanted
+                            + "', which does not exist (expected: one of " + hubs + ")"
                             + Suggestion.didYouMean(wanted, hubs) + ".",
-                    "Name one of these hubs in its @HubProcess annotation, or none if it is for all; or add"
-                            + " processhub.hubs." + wanted + ", with enabled: false if it does not run here.");
+                    "Name one of these hubs in its @HubProcess annotation, or omit the hub to use it in all hubs. Alternatively, add"
+                            + " processhub.hubs." + wanted + ", with enabled: false if that hub should not run in this application.");
         }
         return wanted.isEmpty() || wanted.equals(hub);
     }
@@ -187,7 +191,7 @@ public final class SpringChildTypes
                     "Two child types have the name '" + type.name() + "': " + other.description() + " and "
                             + type.description() + ".",
                     "Give one of them another name in its @HubProcess annotation"
-                            + " or, if it is one class, register it as a bean once.");
+                            + " or, if both are the same class, register it as a bean only once.");
         }
     }
 
@@ -197,9 +201,9 @@ public final class SpringChildTypes
     }
 
     /**
-     * What arguments a type takes.
-     * @return {@link Void} if none
-     * @throws UnknownTypeException if there is no such type
+     * Return the argument type of a child type.
+     * @return the argument type, or {@link Void} if it takes no arguments
+     * @throws UnknownTypeException if the type does not exist
      */
     public ResolvableType argsType(String type) {
         return find(type).argsType();
@@ -219,7 +223,7 @@ public final class SpringChildTypes
         return this.args.json();
     }
 
-    /** Writes states as all other values. */
+    /** Return a state serializer that uses the same codec as arguments and messages. */
     public StateSerializer stateSerializer() {
         return new JsonStateSerializer(json());
     }
@@ -229,7 +233,10 @@ public final class SpringChildTypes
         return this.args.encode(spec.args(), find(spec.type()).argsType());
     }
 
-    /** Another JVM may write a set or a map in another order. */
+    /**
+     * Compare deserialized values, because another JVM may order a set or map
+     * differently.
+     */
     @Override
     public boolean isSame(ChildSpec spec, Json written) {
         ResolvableType type = find(spec.type()).argsType();
@@ -243,13 +250,13 @@ public final class SpringChildTypes
     }
 
     /**
-     * Asks the application's customizers in their order.
-     * @throws IllegalStateException if one answers another child
+     * Apply the application's customizers in order.
+     * @throws IllegalStateException if they change the key or the type
      */
     @Override
     public ChildSpec customize(ChildSpec spec) {
-        // most applications have none, and the provider would make and sort a stream for
-        // each child
+        // Most applications have no customizers, so avoid creating and sorting a stream
+        // for each child.
         if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(this.beans, ChildSpecCustomizer.class).length == 0) {
             return spec;
         }
@@ -258,9 +265,9 @@ public final class SpringChildTypes
             altered = customizer.customize(altered);
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
-            throw new IllegalStateException("a ChildSpecCustomizer made of child '" + spec.key() + "' of type '"
-                    + spec.type() + "' another one: '" + altered.key() + "' of type '" + altered.type()
-                    + "' (expected: the same)");
+            throw new IllegalStateException("A ChildSpecCustomizer changed child '" + spec.key() + "' of type '"
+            + spec.type() + "' to '" + altered.key() + "' of type '" + altered.type()
+            + "' (expected: the same key and type)");
         }
         return altered;
     }
@@ -360,7 +367,9 @@ public final class SpringChildTypes
             }
         }
 
-        /** Callbacks are called on the bean itself: a proxy may not show them. */
+        /**
+         * Destroy the target bean, because a proxy may not expose its destroy callbacks.
+         */
         @Override
         public void destroy() {
             ChildSchedule ticks = this.schedule;

@@ -121,7 +121,7 @@ class DurableChildrenTest {
         errors.addAll(hub.stop("c-1").join().errors());
         assertThat(errors).hasSize(2).allSatisfy((error) -> {
             assertThat(error).isInstanceOf(ChildError.NotStored.class);
-            assertThat(error.message()).contains("the database of processhub.durability does not take it, ",
+            assertThat(error.message()).contains("The processhub.durability database operation failed: ",
                     "nothing was changed, try again later");
         });
         assertThat(Lodger.running(this.house)).isEqualTo(12);
@@ -133,7 +133,7 @@ class DurableChildrenTest {
         await().atMost(Applications.LONG).until(() -> Lodger.isRunning(this.house, "new"));
         this.applications.close();
         again.stop();
-        assertThat(output).contains("1 of 1 commands not carried out: the database").doesNotContain("ERROR");
+        assertThat(output).contains("1 of 1 commands not carried out: The processhub.durability database").doesNotContain("ERROR");
     }
 
     /**

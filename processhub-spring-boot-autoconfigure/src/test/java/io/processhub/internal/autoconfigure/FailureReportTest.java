@@ -61,7 +61,7 @@ class FailureReportTest {
                     no-factor        | 4:27 | 'processhub.redundancy.replication.factor' | 'all'                | all (expected: a number from 1 to 100, or cluster-size)
                     no-model         | 4:26 | 'processhub.redundancy.replication.model'  | 'active-pasive'      | (expected: active-active, active-passive); did you mean 'active-passive'?
                     no-unit          | 2:21 | 'processhub.shutdown-timeout'              | '60'                 | 60 without a unit is 60 ms (expected: a unit, such as 60s)
-                    yaml-id          | 3:12 | 'processhub.children[0].id'                | 'false'              | YAML takes NO for false (expected: quotes around it, "NO")
+                    yaml-id          | 3:12 | 'processhub.children[0].id'                | 'false'              | YAML parses NO as false (expected: quotes around it, "NO")
                     wrong-place      | 2:13 | 'processhub.strategy'                      | 'majority-quorum'    | (expected: processhub.partition-tolerance.strategy)
                     no-shutdown      | 3:39 | 'processhub.children[0].shutdown'          | '0s'                 | PT0S (expected: more than 0, at most 365 days)
                     """)
@@ -96,7 +96,7 @@ class FailureReportTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             127.0.0.1:99999           | '127.0.0.1:99999' (expected: host:port, with a port from 1 to 65535)
             127.0.0.1:5701,10.0.0.1:x | '10.0.0.1:x' (expected: host:port
-            127.0.0.1:5701,           | '' (expected: no comma too many)
+            127.0.0.1:5701,           | '' (expected: an address; check for an extra comma)
             """)
     void anAddressOfNobodyIsNamed(String members, String reason, CapturedOutput output) {
         fail("processhub.cluster.join.members=" + members);

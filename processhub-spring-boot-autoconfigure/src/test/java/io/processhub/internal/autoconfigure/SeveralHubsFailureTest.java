@@ -50,7 +50,7 @@ class SeveralHubsFailureTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`',
             textBlock = """
                     processhub.hubs.prices.lease-durration | 1s | There is no setting 'lease-durration' here (expected: enabled, hub-id, | did you mean 'lease-duration'?
-                    processhub.hubs.prices.restart.with-in.x | 1s | There is no such setting of a hub | processhub.hubs.prices.restart.with-in.x
+                    processhub.hubs.prices.restart.with-in.x | 1s | There is no such hub setting | processhub.hubs.prices.restart.with-in.x
                     processhub.hubs.prices.restart.withn | 1s | There is no setting 'withn' here (expected: mode, max-restarts, within, escalate, backoff, crash-window) | did you mean 'within'?
                     processhub.hubs.prices.children[0].tpye | x | There is no setting 'tpye' here | did you mean 'type'?
                     processhub.hubs.prices.cluster.port | 5 | All hubs of an application share one Hazelcast member | processhub.cluster.port
@@ -78,14 +78,14 @@ class SeveralHubsFailureTest {
     void aChildTypeOfAnUnknownHubIsNamedWithTheHubsThereAre(CapturedOutput output) {
         fail(List.of(OfGamse.class), TWO_HUBS);
         assertThat(output).contains("APPLICATION FAILED TO START",
-                "Child type 'lost', " + OfGamse.class.getName() + ", is of hub 'gamse', and there is no such hub",
+                "Child type 'lost', " + OfGamse.class.getName() + ", belongs to hub 'gamse', which does not exist",
                 "[games, prices]", "did you mean 'games'?", "processhub.hubs.gamse");
     }
 
     @Test
     void soIsOneWhereThereIsOneHub(CapturedOutput output) {
         fail(List.of(OfGamse.class));
-        assertThat(output).contains("is of hub 'gamse', and there is no such hub (expected: one of [default])");
+        assertThat(output).contains("belongs to hub 'gamse', which does not exist (expected: one of [default])");
     }
 
     @Test

@@ -158,7 +158,7 @@ abstract class ArbiterContract {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.arbiterTable() + " set seen = 0");
             assertThatException().isThrownBy(() -> ask(hasty, 1, electorate(2, "b"), Duration.ZERO))
-                .withMessageContaining("no answer within 1500 ms");
+                .withMessageContaining("no response within 1500 ms");
             busy.rollback();
         }
         assertThat(ask(hasty, READ)).isNotNull();

@@ -106,7 +106,7 @@ class H2RegistryStoreTest {
             this.server.stop();
             assertThatExceptionOfType(NotStoredException.class)
                 .isThrownBy(() -> this.store.save(7, List.of(row("b", 1, 1, 1, 0)), List.of()))
-                .withMessageStartingWith("the database of processhub.durability does not take it, ");
+                .withMessageStartingWith("The processhub.durability database operation failed: ");
             assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> this.store.load(7));
             startServer(this.port);
             await().atMost(Duration.ofSeconds(30))

@@ -198,7 +198,7 @@ abstract class RegistryStoreContract {
         ChildSpec tooLong = ChildSpec.of("a", "t".repeat(256), null);
         assertThatExceptionOfType(NotStoredException.class)
             .isThrownBy(() -> write(row("b", 1, 1, 1, 0), new ChildRecord(tooLong, 1, 1, List.of(), 1, 0)))
-            .withMessageStartingWith("the database of processhub.durability does not take it, ");
+            .withMessageStartingWith("The processhub.durability database operation failed: ");
         write(row("c", 1, 1, 1, 0));
         assertThat(this.store.load(7)).extracting(ChildRecord::key).containsExactly(ChildKey.of("c"));
     }

@@ -39,7 +39,7 @@ class TimedTransactionsTest {
             for (int call = 0; call < 2; call++) {
                 assertThatExceptionOfType(NotStoredException.class)
                     .isThrownBy(() -> transactions.write(() -> done[0]++))
-                    .withMessage("the database of processhub.durability does not take it, no answer within 300 ms");
+                    .withMessage("The processhub.durability database operation failed: no response within 300 ms");
             }
             assertThat(done[0]).isZero();
         }

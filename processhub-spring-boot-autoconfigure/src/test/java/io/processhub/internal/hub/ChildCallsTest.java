@@ -196,7 +196,7 @@ class ChildCallsTest {
         start(List.of(ChildSpec.of("mute", "idle", null)));
         ChildCallException ex = failure(caller().template.tell("mute", "hello"));
         assertThat(ex.reason()).isEqualTo(Reason.NOT_SUPPORTED);
-        assertThat(ex).hasMessageContaining("implements no MessageReceiver");
+        assertThat(ex).hasMessageContaining("does not implement MessageReceiver");
         assertThatExceptionOfType(ChildCallException.class)
             .isThrownBy(() -> caller().template.client(LedgerApi.class, "mute").add(new Entry("mute", "c", 1)))
             .withMessageContaining("has no method io.processhub.internal.hub.LedgerApi#add");

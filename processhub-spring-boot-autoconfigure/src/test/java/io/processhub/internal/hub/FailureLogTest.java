@@ -27,7 +27,7 @@ class FailureLogTest {
         assertThat(output.getOut().lines().filter((line) -> line.contains("hub feeds: "))).satisfiesExactly(
                 (line) -> assertThat(line).endsWith("hub feeds: the migration strategy failed; it goes on"),
                 (line) -> assertThat(line)
-                    .endsWith("the migration strategy failed, 999 times since it was told last; it goes on"),
+                    .endsWith("the migration strategy failed (999 similar failures suppressed); it goes on"),
                 (line) -> assertThat(line).endsWith("hub feeds: a timer failed; it goes on"));
         assertThat(output).contains("attempt 0", "attempt 1000", "another one").doesNotContain("attempt 1001");
     }

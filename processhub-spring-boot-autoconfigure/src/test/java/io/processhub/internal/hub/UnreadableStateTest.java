@@ -63,7 +63,7 @@ class UnreadableStateTest {
                 .isThrownBy(() -> this.checkpoints.bytes().write(KEY, new Built("x"), Built.class))
                 .withMessageStartingWith("state of child 'a': " + Built.class.getName()
                         + " can be written, but not be read again, so it is not kept: ")
-                .withMessageContaining(" cannot be made from JSON (expected: ");
+                .withMessageContaining(" cannot be created from JSON (expected: ");
         }
     }
 

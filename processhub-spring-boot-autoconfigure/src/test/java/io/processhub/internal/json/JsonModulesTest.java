@@ -49,7 +49,7 @@ class JsonModulesTest {
     void modulesOfTheApplicationCountIfItSaysSo() {
         Offer offer = new Offer(new Money("1.50"), List.of(new Money("2")));
         assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> JSON.write(offer, Offer.class))
-            .withMessageContaining("Money would arrive empty");
+            .withMessageContaining("Money would lose its data");
         try (var context = new AnnotationConfigApplicationContext(Modules.class)) {
             SpringChildTypes types = new SpringChildTypes(context.getBeanFactory(), "default", List.of("default"),
                     ValueJson.DEFAULT_MAX_SIZE);

@@ -90,7 +90,7 @@ class ValueJsonTest {
     void whatWouldArriveEmptyIsRefused(Object value) {
         assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
-            .withMessageContaining(" would arrive empty: nothing ")
+            .withMessageContaining(" would lose its data: Jackson cannot ")
             .withMessageContaining("(expected: a record, or a class with ");
     }
 
@@ -132,9 +132,9 @@ class ValueJsonTest {
     @Test
     void whatCannotBeMadeSaysWhatItsClassNeeds() {
         Map<Object, String> needs = Map.of(new Offered(new Offered(null)),
-                "Priced does not say of which class its values are (expected: a sealed interface, ",
-                new Built(new Built.Builder()), "Built cannot be made from JSON (expected: a record, or ", new Inner(),
-                "Inner cannot be made without the object around it (expected: a static class)");
+                "Priced is abstract and has no type information (expected: a sealed interface, ",
+                new Built(new Built.Builder()), "Built cannot be created from JSON (expected: a record, or ", new Inner(),
+                "Inner cannot be created without an enclosing instance (expected: a static class)");
         needs.forEach((value, message) -> assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(message));
@@ -210,7 +210,7 @@ class ValueJsonTest {
     void anObjectOfWhichNobodyCanSetAnythingIsRefusedAtOnce() {
         assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(new Closed(), Closed.class), Closed.class))
-            .withMessageContaining("Closed would arrive empty: nothing sets its fields [names]");
+            .withMessageContaining("Closed would lose its data: Jackson cannot set its fields [names]");
     }
 
     @Test

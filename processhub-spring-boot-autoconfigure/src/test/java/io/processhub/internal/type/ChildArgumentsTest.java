@@ -96,7 +96,7 @@ class ChildArgumentsTest {
         SpringChildTypes types = types(Feed.class);
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", new Endless())))
-            .withMessageStartingWith(Endless.class.getName() + " (expected: what JSON can carry; ");
+            .withMessageStartingWith(Endless.class.getName() + " (expected: a value that can be serialized as JSON; ");
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", 42)))
             .withMessage("42 (expected: an object with symbol, poll, side, at, levels)");

@@ -117,7 +117,7 @@ class SpringChildTypesTest {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(SingletonFeed.class))
             .withMessageContaining("bean 'shared' of " + Shared.class.getName() + " has the scope 'singleton'");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(NoProcess.class))
-            .withMessageContaining(NoProcess.class.getName() + " is annotated with @HubProcess but is no ChildProcess");
+            .withMessageContaining(NoProcess.class.getName() + " is annotated with @HubProcess but does not implement ChildProcess");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(Blank.class))
             .withMessageContaining(Blank.class.getName() + " has a blank name");
     }
@@ -164,8 +164,8 @@ class SpringChildTypesTest {
             child.register(Feed.class, Idle.class);
             child.refresh();
         }
-        assertThat(output).contains("no child of type 'idle' can start: " + Idle.class.getName())
-            .doesNotContain("no child of type 'feed'");
+        assertThat(output).contains("Children of type 'idle' cannot start: " + Idle.class.getName())
+            .doesNotContain("Children of type 'feed'");
     }
 
     @HubProcess("feed")

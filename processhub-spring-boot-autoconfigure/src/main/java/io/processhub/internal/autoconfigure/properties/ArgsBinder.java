@@ -21,7 +21,8 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.core.ResolvableType;
 
 /**
- * Binds arguments of children as Boot binds its own settings; a misspelt one is an error.
+ * Binds the arguments of a child in the same way as Spring Boot binds configuration
+ * properties. An unknown property is an error.
  */
 final class ArgsBinder {
 
@@ -32,12 +33,14 @@ final class ArgsBinder {
     }
 
     /**
-     * Binds the arguments of one child.
-     * @param name property under which they stand
-     * @param type what they bind to; a record is made even if nothing is set, of its
-     * defaults
-     * @return null if nothing is set, unless the type is a record
-     * @throws RuntimeException one that Boot reports with property, value, file and line
+     * Bind the arguments of one child.
+     * @param name the property prefix of the arguments
+     * @param type the target type; a record is created from its defaults even if no
+     * property is set
+     * @return the arguments, or {@code null} if no property is set and the type is not a
+     * record
+     * @throws RuntimeException an exception that Spring Boot reports with the property,
+     * value, file and line
      */
     @Nullable Object bind(String name, ResolvableType type) {
         Class<?> raw = type.resolve(Object.class);
@@ -53,8 +56,8 @@ final class ArgsBinder {
     }
 
     /**
-     * What Boot cannot know to be about arguments is told as such; it knows what to say
-     * of all else.
+     * Translate the failures that need an explanation specific to child arguments. Spring
+     * Boot reports all other failures well enough.
      */
     private static RuntimeException refused(BindException failure, String name, ResolvableType type) {
         if (failure.getCause() instanceof InvalidConfigurationPropertyValueException misread) {
@@ -72,8 +75,8 @@ final class ArgsBinder {
     }
 
     /**
-     * Finds the first part of the name that is unknown, in the arguments or in what is in
-     * them.
+     * Report the first unknown element of the property name, descending into nested
+     * argument types.
      */
     private static RuntimeException unknown(ConfigurationProperty property, ConfigurationPropertyName args,
             ResolvableType type) {
@@ -105,8 +108,8 @@ final class ArgsBinder {
             return Setting.invalid(property.getName().toString(), property.getValue(),
                     (type == Void.class) ? "The child type takes no arguments."
                             : type.isInterface()
-                                    ? type.getSimpleName() + " is an interface, of which Spring Boot makes nothing"
-                                            + " (expected: a record, or a start in code)"
+                                    ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind"
+                                            + " (expected: a record, or starting the child programmatically)"
                                     : type.getSimpleName() + " has no such property.",
                     null);
         }

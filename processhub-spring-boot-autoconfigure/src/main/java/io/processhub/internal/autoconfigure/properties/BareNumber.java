@@ -13,19 +13,20 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * Numbers without a unit. Spring Boot counts milliseconds and bytes; whoever writes 60 or
- * 10 mostly means seconds and megabytes. What can only be meant as Boot has it stays.
+ * Validates durations and data sizes that are specified without a unit. Spring Boot reads
+ * them as milliseconds and bytes, but a user who writes 60 or 10 usually means seconds or
+ * megabytes. A number is accepted only if Spring Boot's interpretation is plausible.
  */
 final class BareNumber {
 
     private static final Pattern NUMBER = Pattern.compile("\\+?\\d{1,18}");
 
-    /** Minutes and hours as people write them who count seconds. */
+    /** Round numbers of minutes and hours, expressed in seconds. */
     private static final Set<Long> ROUND_SECONDS = Set.of(600L, 900L, 1200L, 1800L, 3600L, 7200L, 14_400L, 86_400L);
 
     private static final long LEAST_SIZE = 1000;
 
-    /** Times that are usually longer are not set to less. */
+    /** Smallest plausible number of milliseconds for a default of two seconds or more. */
     private static final long LEAST_OF_LONG_ONES = 500;
 
     private static final long LEAST_OF_OTHERS = 100;
@@ -34,8 +35,9 @@ final class BareNumber {
     }
 
     /**
-     * Whether a time was typed without a unit, and is meant in milliseconds.
-     * @throws IllegalArgumentException if it was, and cannot be meant so
+     * Return whether a duration was specified without a unit and is plausible as
+     * milliseconds.
+     * @throws IllegalArgumentException if it has no unit and is not plausible
      */
     static boolean isTime(String typed, Bindable<?> target) {
         if (!isNumber(typed) || target.getAnnotation(DurationUnit.class) != null) {
@@ -62,8 +64,8 @@ final class BareNumber {
     }
 
     /**
-     * Whether a size was typed without a unit, and is meant in bytes.
-     * @throws IllegalArgumentException if it was, and cannot be meant so
+     * Return whether a data size was specified without a unit and is plausible as bytes.
+     * @throws IllegalArgumentException if it has no unit and is not plausible
      */
     static boolean isSize(String typed, Bindable<?> target) {
         if (!isNumber(typed) || target.getAnnotation(DataSizeUnit.class) != null) {
@@ -76,7 +78,7 @@ final class BareNumber {
         return true;
     }
 
-    /** Nothing is nothing in each unit. */
+    /** Zero is excluded because it means the same in every unit. */
     private static boolean isNumber(String typed) {
         return NUMBER.matcher(typed).matches() && Long.parseLong(typed) != 0;
     }

@@ -10,17 +10,17 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * How calls to children are queued and executed.
+ * Properties for queuing and executing calls to children.
  *
- * @param maxQueuedSize Total size of the calls that may wait for the children of a hub on
- * this member. An eighth of the maximum heap if not set.
- * @param maxQueuedSizePerChild Total size of the calls that may wait for one child. A
- * quarter of max-queued-size if not set.
+ * @param maxQueuedSize Maximum total size of the calls queued for the children of a hub
+ * on this member. Defaults to one eighth of the maximum heap size.
+ * @param maxQueuedSizePerChild Maximum total size of the calls queued for one child.
+ * Defaults to one quarter of max-queued-size.
  * @param blockedAfter Time after which a call or lifecycle callback that has not returned
  * is reported as blocked.
- * @param onBlocked What happens to a blocked call in addition to the report.
- * @param propagateAuthentication Whether a call carries the name and authorities of its
- * Spring Security caller. Credentials are never propagated.
+ * @param onBlocked Action to take on a blocked call, in addition to reporting it.
+ * @param propagateAuthentication Whether to propagate the name and authorities of the
+ * Spring Security caller with a call. Credentials are never propagated.
  */
 public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSize maxQueuedSizePerChild,
         @DefaultValue("10s") Duration blockedAfter, @DefaultValue("report") ExecutionSettings.OnBlocked onBlocked,

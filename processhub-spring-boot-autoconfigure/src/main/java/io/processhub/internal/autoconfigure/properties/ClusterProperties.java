@@ -14,28 +14,32 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How members find and reach each other. Of a Hazelcast instance that the application
- * makes itself, only weight, labels and the name of this member are told.
+ * Properties for member discovery and networking. If the application provides its own
+ * Hazelcast instance, only the weight, the labels and the member name describe this
+ * member; the network settings come from that instance.
  *
- * @param port Port on which this member listens to the others; unless the join mode is
- * tcp or kubernetes, the first free one of ten.
- * @param bindAddress Address on which this member listens to the others; whoever reaches
- * it may join. With first-non-loopback it is the one that InetUtils of Spring Cloud
- * Commons finds.
- * @param name Name of the cluster; only members with the same one meet. If not set, the
- * name of the application, or of its main class.
- * @param secret What members must know to join, the same on all; a long text that nobody
- * can guess. Whoever reaches the port may join if not set.
- * @param backups Copies of the registry map on other members, in addition to the views.
- * @param join How members find each other.
- * @param heartbeatInterval Time between two signs of life of a member, in whole seconds.
- * @param heartbeatTimeout Silence after which a member counts as lost, in whole seconds;
- * less than 4s loses members that merely pause.
- * @param weight Share of the children this member takes, relative to the others.
- * @param labels What this member tells the others of itself.
- * @param memberName Name by which the others know this member when it comes back at
- * another address, such as that of its pod in a StatefulSet; two must never have it at
- * the same time. None if not set.
+ * @param port Port on which this member listens for other members. Unless the join mode
+ * is tcp or kubernetes, the first free port of ten consecutive ports is used.
+ * @param bindAddress Address on which this member listens for other members. Unless a
+ * secret is set, any process that can reach it can join. Use first-non-loopback for the
+ * address found by Spring Cloud Commons' InetUtils.
+ * @param name Name of the cluster. Only members with the same cluster name join each
+ * other. Defaults to the name of the application, or of its main class.
+ * @param secret Shared secret that a member needs to join the cluster. Must be the same
+ * on all members, and should be long and hard to guess. If not set, any process that can
+ * reach the port can join.
+ * @param backups Number of backup copies of the registry map on other members, in
+ * addition to each member's local view.
+ * @param join Member discovery.
+ * @param heartbeatInterval Interval between a member's heartbeats, in whole seconds.
+ * @param heartbeatTimeout Time without a heartbeat after which a member is considered
+ * lost, in whole seconds. Values below 4s also remove members that have only paused.
+ * @param weight Share of the children that this member runs, relative to the other
+ * members.
+ * @param labels Labels that this member publishes to the other members.
+ * @param memberName Stable name that identifies this member when it rejoins with a
+ * different address, such as its pod name in a StatefulSet. Two members must never use
+ * the same name at the same time. Not set by default.
  */
 public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("127.0.0.1") String bindAddress,
         @Nullable String name, @Nullable String secret, @DefaultValue("1") int backups, @DefaultValue Join join,
@@ -53,44 +57,46 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     }
 
     /**
-     * How members find each other.
+     * Properties for member discovery.
      *
-     * @param mode Where members are looked for; auto takes the first of the others that
-     * something is set for or known of.
-     * @param members Addresses of members, host:port, for the mode tcp. Host names are
-     * resolved again for each search.
-     * @param serviceId Service whose instances are members, for the mode
-     * discovery-client. The name of the application if not set.
-     * @param kubernetes Properties of Hazelcast's discovery by Kubernetes, such as
-     * service-dns, for the mode kubernetes.
-     * @param minMembers Members that must be together before the hub of this one starts.
-     * @param maxWait Longest time it waits for them. If not set, 30s, or 2m where a
-     * registry tells of them, which may be a minute late.
+     * @param mode Mechanism used to discover other members.
+     * @param members Addresses (host:port) of the members to join in tcp mode. Host names
+     * are resolved again for each discovery attempt.
+     * @param serviceId ID of the service whose instances are the members in
+     * discovery-client mode. Defaults to the name of the application.
+     * @param kubernetes Properties of Hazelcast's Kubernetes discovery, such as
+     * service-dns, used in kubernetes mode.
+     * @param minMembers Number of members that must be connected before this member's hub
+     * starts.
+     * @param maxWait Maximum time to wait for min-members to be reached. Defaults to 30s,
+     * or to 2m with a service registry, whose information can be a minute old.
      */
     public record Join(@DefaultValue("auto") Mode mode, @DefaultValue List<String> members, @Nullable String serviceId,
             @DefaultValue Map<String, String> kubernetes, @DefaultValue("1") int minMembers,
             @Nullable Duration maxWait) {
 
-        /** How members find each other. */
+        /** Mechanisms for discovering other members. */
         public enum Mode {
 
             /**
-             * At given addresses if there are any, in Kubernetes if something is set for
-             * it, through a registry that knows this application; otherwise on this
-             * machine, on the ports that follow.
+             * Use the configured addresses if there are any, Kubernetes if it is
+             * configured, or a service registry that lists this application. Otherwise,
+             * search the consecutive ports of this machine.
              */
             AUTO,
 
-            /** This member stays alone. */
+            /** Do not join other members. */
             SINGLE,
 
-            /** Members at given addresses. */
+            /** Join the members at the configured addresses. */
             TCP,
 
-            /** Instances of a service that Spring Cloud's DiscoveryClient knows. */
+            /**
+             * Join the instances of a service found by Spring Cloud's DiscoveryClient.
+             */
             DISCOVERY_CLIENT,
 
-            /** Pods, found by Hazelcast. */
+            /** Join the pods found by Hazelcast's Kubernetes discovery. */
             KUBERNETES
 
         }
@@ -103,20 +109,20 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     }
 
     /**
-     * Settings for a member of our own.
-     * @param applicationName name of the cluster, asked for if none is set
-     * @param join how members find each other
-     * @param address on which this member listens
-     * @throws IllegalArgumentException if one of them is refused
+     * Create the settings for a Hazelcast member that ProcessHub manages.
+     * @param applicationName supplies the cluster name if none is set
+     * @param join the discovery mechanism
+     * @param address the address on which this member listens
+     * @throws IllegalArgumentException if a property is invalid
      */
     public HazelcastSettings toSettings(Supplier<String> applicationName, HazelcastSettings.Join join, String address) {
         check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members", this.join.members,
-                "at least one address, host:port, for the mode tcp");
+                "at least one address, host:port, in tcp mode");
         if (join == HazelcastSettings.Join.TCP) {
             requireAddresses();
         }
         check(MemberAddress.isHere(address), "bind-address", address,
-                "an address of this machine" + (address.equals("0.0.0.0") ? ", and not all of them" : ""));
+                "an address of this machine" + (address.equals("0.0.0.0") ? ", not the wildcard address" : ""));
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
         return new HazelcastSettings((this.name != null && !this.name.isBlank()) ? this.name : applicationName.get(),
@@ -125,8 +131,8 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     }
 
     /**
-     * Finds out whether this member could wait for others.
-     * @throws IllegalArgumentException if it could not
+     * Validate the properties that control waiting for other members.
+     * @throws IllegalArgumentException if a property is invalid
      */
     public void checkWaiting() {
         check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
@@ -135,8 +141,8 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     }
 
     /**
-     * Finds out whether this member could introduce itself.
-     * @throws IllegalArgumentException if it could not
+     * Create a sample member in order to validate the weight and the labels.
+     * @throws IllegalArgumentException if a property is invalid
      */
     public Member exampleMember() {
         return new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP);
@@ -152,7 +158,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         for (int i = 0; i < this.join.members.size(); i++) {
             String address = this.join.members.get(i);
             check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'",
-                    address.isBlank() ? "no comma too many" : "host:port, with a port from 1 to 65535");
+                    address.isBlank() ? "an address; check for an extra comma" : "host:port, with a port from 1 to 65535");
         }
     }
 

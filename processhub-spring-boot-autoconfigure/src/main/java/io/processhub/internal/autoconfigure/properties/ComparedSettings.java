@@ -11,8 +11,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Settings that have to be the same on all members, as they tell them to each other: the
- * strategies, with the options of the chosen ones only.
+ * The settings that must be identical on all members, in the form in which members
+ * exchange them: the strategies, and the options of the selected strategies only.
  */
 public final class ComparedSettings {
 
@@ -21,7 +21,7 @@ public final class ComparedSettings {
     private ComparedSettings() {
     }
 
-    /** Those of a hub, by the names of their properties. */
+    /** Return the compared settings of a hub, keyed by property name. */
     public static Map<String, String> of(ProcessHubProperties hub) {
         ComparedSettings settings = new ComparedSettings();
         settings.add("distribution", hub.distribution().strategy(), hub.distribution());
@@ -34,7 +34,8 @@ public final class ComparedSettings {
     }
 
     /**
-     * The settings of another member, as it has told them; the others are the defaults.
+     * Bind the settings received from another member. All other properties have their
+     * default values.
      */
     public static ProcessHubProperties read(Map<String, String> values) {
         return new Binder(new MapConfigurationPropertySource(values)).bindOrCreate("processhub",
@@ -54,7 +55,7 @@ public final class ComparedSettings {
         this.values.put("processhub." + name, value.toString());
     }
 
-    /** What is not set is left out. */
+    /** Pass each record component that is set to the consumer. */
     private static void addParts(Record settings, BiConsumer<String, Object> consumer) {
         Arrays.stream(settings.getClass().getRecordComponents()).forEach((component) -> {
             Object value = ReflectionUtils.invokeMethod(component.getAccessor(), settings);

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Who owns a child.
+ * Properties that determine which member owns a child.
  *
- * @param strategy Built-in strategy, or name of a bean of type DistributionStrategy.
- * @param consistentHashing Options of the strategy of this name.
- * @param boundedLoad Options of the strategy of this name.
- * @param guided Options of the strategy of this name.
- * @param loadBalancer Options of the strategy of this name.
+ * @param strategy Distribution strategy, which selects the member that owns a child.
+ * Either a built-in strategy or the name of a DistributionStrategy bean.
+ * @param consistentHashing Options of the consistent-hashing strategy.
+ * @param boundedLoad Options of the bounded-load strategy.
+ * @param guided Options of the guided strategy.
+ * @param loadBalancer Options of the load-balancer strategy.
  */
 public record DistributionProperties(@DefaultValue(DistributionProperties.CONSISTENT_HASHING) String strategy,
         @DefaultValue ConsistentHashingOptions consistentHashing, @DefaultValue BoundedLoadOptions boundedLoad,
@@ -37,40 +38,40 @@ public record DistributionProperties(@DefaultValue(DistributionProperties.CONSIS
     public static final List<String> BUILT_IN = List.of(CONSISTENT_HASHING, BOUNDED_LOAD, GUIDED, LOAD_BALANCER);
 
     /**
-     * Options of consistent hashing.
+     * Options of the {@code consistent-hashing} strategy.
      *
-     * @param virtualNodes Points on the ring of a member of weight 1; more of them spread
-     * children more evenly.
+     * @param virtualNodes Number of points on the hash ring for a member of weight 1.
+     * Higher values spread children more evenly.
      */
     public record ConsistentHashingOptions(@DefaultValue("256") int virtualNodes) {
     }
 
     /**
-     * Options of the bounded load.
+     * Options of the {@code bounded-load} strategy.
      *
-     * @param virtualNodes Points on the ring of a member of weight 1.
-     * @param epsilon How much more than its share a member may own, as a part of it.
+     * @param virtualNodes Number of points on the hash ring for a member of weight 1.
+     * @param epsilon Fraction by which a member may exceed its fair share of the
+     * children.
      */
     public record BoundedLoadOptions(@DefaultValue("256") int virtualNodes, @DefaultValue("0.1") double epsilon) {
     }
 
     /**
-     * Options of the guided distribution.
+     * Options of the {@code guided} strategy.
      *
-     * @param fallback Whether children run elsewhere while the members they are bound to
-     * are not here.
+     * @param fallback Whether to run a child on another member while the members that it
+     * is bound to are absent.
      */
     public record GuidedOptions(@DefaultValue("false") boolean fallback) {
     }
 
     /**
-     * Options of the load balancer.
+     * Options of the {@code load-balancer} strategy.
      *
-     * @param pushInterval Time between two measurements of a member's load.
-     * @param maxHistorySize How many measurements count.
-     * @param weightDecayFactor How much a measurement counts, compared with the one after
-     * it.
-     * @param rebalanceOnJoin Whether children move when members have come or gone.
+     * @param pushInterval Interval between samples of a member's load.
+     * @param maxHistorySize Maximum number of samples from which the load is calculated.
+     * @param weightDecayFactor Weight of a sample relative to the next newer sample.
+     * @param rebalanceOnJoin Whether to rebalance children when members join or leave.
      */
     public record LoadBalancerOptions(@DefaultValue("10s") Duration pushInterval,
             @DefaultValue("30") int maxHistorySize, @DefaultValue("0.9") double weightDecayFactor,
@@ -83,8 +84,8 @@ public record DistributionProperties(@DefaultValue(DistributionProperties.CONSIS
     }
 
     /**
-     * The strategy of this id, null if it is none of the built-in ones.
-     * @throws IllegalArgumentException if its options are refused
+     * Create the selected strategy, or return {@code null} if it is not built in.
+     * @throws IllegalArgumentException if its options are invalid
      */
     public @Nullable DistributionStrategy builtIn() {
         return switch (this.strategy) {

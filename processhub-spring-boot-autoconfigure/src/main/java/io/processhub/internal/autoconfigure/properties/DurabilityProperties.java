@@ -8,21 +8,21 @@ import io.processhub.durability.DurableTables;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What outlives all members. The same on all of them.
+ * Properties for persisting children, so that they survive a restart of all members. They
+ * must be the same on all members.
  *
- * @param store Where children are kept that outlive all members: nowhere, or in the
- * database of the application's DataSource.
- * @param initializeSchema Whether to create the tables that are missing when the
- * application starts: only in an embedded database, always, or never.
- * @param tablePrefix What names of tables begin with, a schema of the database included.
- * @param timeLimit How long the database may take for a start or stop before it is
- * refused.
- * @param checkpointDelay How long a checkpoint may wait for others to be written with it,
- * in whole seconds; what all members lose that end at the same moment. If 0, each is
- * written before it counts as kept.
- * @param clusterSettle How long the first members wait for the others before they take
- * over the children of an earlier life.
- * @param recoveryRate Children of an earlier life that one member takes over in a second.
+ * @param store Where to persist children so that they survive a restart of all members.
+ * @param initializeSchema When to create missing tables at application startup.
+ * @param tablePrefix Prefix of the table names. May include a database schema.
+ * @param timeLimit Maximum time to wait for the database to persist a start or stop
+ * before the operation is rejected.
+ * @param checkpointDelay Maximum time for which checkpoints are buffered so that they can
+ * be written in batches, in whole seconds. Buffered checkpoints are lost if all members
+ * fail at once. If 0, each checkpoint is written before it is considered saved.
+ * @param clusterSettle Time that the first members wait for other members after a restart
+ * of the whole cluster, before they take over the persisted children.
+ * @param recoveryRate Maximum number of persisted children that one member takes over per
+ * second after a restart of the whole cluster.
  */
 public record DurabilityProperties(@DefaultValue("none") Store store,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
@@ -34,52 +34,53 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
 
     private static final Duration LONGEST = Duration.ofSeconds(6);
 
-    /** Where what outlives all members is kept. */
+    /** Where children are persisted. */
     public enum Store {
 
         /**
-         * Nowhere: when all members have ended, only children of the configuration start.
+         * Do not persist children. After a restart of all members, only the configured
+         * children start.
          */
         NONE,
 
-        /** In the database of the application's {@code DataSource}. */
+        /** Persist children in the database of the application's {@code DataSource}. */
         JDBC
 
     }
 
-    /** When tables that are missing are created. */
+    /** When missing tables are created. */
     public enum SchemaInitialization {
 
-        /** When the database lives in this JVM. */
+        /** Create them only in an embedded database. */
         EMBEDDED,
 
-        /** Whatever database it is. */
+        /** Create them in any database. */
         ALWAYS,
 
-        /** Not by the hub. */
+        /** Never create them. */
         NEVER
 
     }
 
     /**
-     * How children of an earlier life are taken over.
-     * @throws IllegalArgumentException if it is refused
+     * Return the settings for taking over persisted children.
+     * @throws IllegalArgumentException if a property is invalid
      */
     public RecoverySettings toRecovery() {
         return new RecoverySettings(this.clusterSettle, this.recoveryRate);
     }
 
     /**
-     * The tables.
-     * @throws IllegalArgumentException if the prefix is refused
+     * Return the tables with the configured prefix.
+     * @throws IllegalArgumentException if the prefix is invalid
      */
     public DurableTables toTables() {
         return new DurableTables(this.tablePrefix);
     }
 
     /**
-     * The delay of checkpoints.
-     * @throws IllegalArgumentException if it is refused
+     * Return the validated checkpoint delay.
+     * @throws IllegalArgumentException if it is invalid
      */
     public Duration checkedCheckpointDelay() {
         if (this.checkpointDelay.isNegative() || this.checkpointDelay.toNanosPart() != 0
@@ -91,9 +92,10 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
     }
 
     /**
-     * The time limit; less than a call to the registry map may take, so that a start is
-     * refused and not left open.
-     * @throws IllegalArgumentException if it is refused
+     * Return the validated database timeout. It must be shorter than the timeout of a
+     * call to the registry map, so that a start is rejected instead of ending with an
+     * unknown outcome.
+     * @throws IllegalArgumentException if it is invalid
      */
     public Duration checkedTimeLimit() {
         if (!this.timeLimit.isPositive() || this.timeLimit.compareTo(LONGEST) > 0) {

@@ -26,26 +26,27 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 
 /**
- * Finds settings that nothing would hear of: misspelt ones, those at a wrong place, and
- * for one of several hubs those of the Hazelcast member that all share. Environment
- * variables and system properties are left alone, as Boot does.
+ * Detects properties that would be silently ignored: misspelled properties, misplaced
+ * properties, and properties of the shared Hazelcast member that are set for one of
+ * several hubs. As in Spring Boot, environment variables and system properties never
+ * cause a failure.
  */
 public final class HubKeys {
 
-    /** Kubernetes names variables so if there is a service called processhub. */
+    /** Elements of the variables that Kubernetes sets for a service named processhub. */
     private static final Set<String> OF_A_SERVICE = Set.of("service", "port");
 
     private static final Logger log = EscapingLogger.of(HubKeys.class);
 
     private static final UnboundElementsSourceFilter CHECKED = new UnboundElementsSourceFilter();
 
-    /** Settings of the cluster that each hub may have for itself. */
+    /** Cluster properties that can be set separately for each hub. */
     private static final Set<String> OF_A_HUB = Set.of("weight", "labels");
 
-    /** Its value stays out of reports. */
+    /** Name of the property whose value must not appear in reports. */
     static final String SECRET = "secret";
 
-    /** Bound later, to what the child type says. */
+    /** Name of the property that is bound later, to the child type's arguments. */
     static final String ARGS = "args";
 
     private final ConfigurationPropertyName own;
@@ -53,8 +54,8 @@ public final class HubKeys {
     private final boolean flat;
 
     /**
-     * Settings of a hub.
-     * @param own what they stand under
+     * Create a validator for the properties of one hub.
+     * @param own the property prefix of the hub
      */
     HubKeys(ConfigurationPropertyName own) {
         this.own = own;
@@ -62,9 +63,11 @@ public final class HubKeys {
     }
 
     /**
-     * Looks at the settings of an only hub, or those that all hubs inherit. Other names
-     * beside them are not ours, unless they look like one that is.
-     * @throws RuntimeException one that Boot reports with property, value, file and line
+     * Validate the top-level properties, which configure a single hub or are inherited by
+     * all hubs. An unknown name directly under {@code processhub} may belong to the
+     * application, so it is rejected only if it resembles a known name.
+     * @throws RuntimeException an exception that Spring Boot reports with the property,
+     * value, file and line
      */
     public static void requireKnown(Environment environment) {
         MapKeys.requireWhole(environment);
@@ -76,7 +79,7 @@ public final class HubKeys {
         });
     }
 
-    /** Their names alone, as a text or a list, would name no hub. */
+    /** Reject a plain string or list of hub names, which would define no hub. */
     private static void requireNamedHubs(Environment environment) {
         for (String list : List.of(HubNames.HUBS.toString(), HubNames.HUBS + "[0]")) {
             String value = environment.getProperty(list, "");
@@ -89,8 +92,8 @@ public final class HubKeys {
     }
 
     /**
-     * Variables of the environment and system properties may be meant for others, so that
-     * one at a wrong place is no error. It sets nothing, though.
+     * Warn about misplaced environment variables and system properties. They have no
+     * effect, but they are not errors because they may be intended for other software.
      */
     private void warnOfOthers(ConfigurationPropertySource source, Environment environment) {
         if (source instanceof IterableConfigurationPropertySource listed && !CHECKED.apply(source)) {
@@ -100,15 +103,16 @@ public final class HubKeys {
                 .forEach((name) -> {
                     List<String> places = SettingPlaces.of(name.getLastElement(Form.UNIFORM), null);
                     if (!places.isEmpty() && places.stream().noneMatch(environment::containsProperty)) {
-                        log.warn("{} sets nothing; the hub reads {}", name, String.join(", ", places));
+                        log.warn("Property {} has no effect; use {} instead", name, String.join(", ", places));
                     }
                 });
         }
     }
 
     /**
-     * Looks at all settings of the hub.
-     * @throws RuntimeException one that Boot reports with property, value, file and line
+     * Validate all of the hub's properties in the given source.
+     * @throws RuntimeException an exception that Spring Boot reports with the property,
+     * value, file and line
      */
     public void requireKnown(ConfigurationPropertySource source) {
         if (source instanceof IterableConfigurationPropertySource listed && CHECKED.apply(source)) {
@@ -123,14 +127,14 @@ public final class HubKeys {
         Object value = (property != null) ? property.getValue() : null;
         String reason = this.own.equals(name) ? ofHub(value) : reason(name, value);
         if (reason != null && name.getLastElement(Form.UNIFORM).equals(SECRET)) {
-            throw new HubStartException(name + ": " + reason + ".", "Put the secret where it is expected.");
+            throw new HubStartException(name + ": " + reason + ".", "Move the secret to the expected property.");
         }
         if (reason != null) {
             throw Setting.invalid(name.toString(), value, reason, null);
         }
     }
 
-    /** An empty hub has the empty text as its value. */
+    /** Validate the value of the hub's own key. An empty hub has the empty string. */
     private static @Nullable String ofHub(@Nullable Object value) {
         return (value == null || value.toString().isEmpty()) ? null
                 : value + " (expected: settings of the hub, such as distribution.strategy)";
@@ -143,7 +147,7 @@ public final class HubKeys {
             String element = name.getElement(i, Form.UNIFORM);
             Class<?> raw = type.resolve(Object.class);
             if (raw == Map.class) {
-                return (name.isNumericIndex(i) && element.equals("0")) ? "a list (expected: names with their values)"
+                return (name.isNumericIndex(i) && element.equals("0")) ? "a list (expected: a map of names to values)"
                         : name.chop(i).equals(SettingPlaces.KUBERNETES) ? unknownOfKubernetes(name, value) : null;
             }
             if (raw == ProcessHubProperties.Child.class && element.equals(ARGS)) {
@@ -179,15 +183,18 @@ public final class HubKeys {
             .orElse(null) : null;
     }
 
-    /** The members of all hubs share what is under {@code processhub.cluster}. */
+    /**
+     * Apply this hub's prefix to a property name, except under {@code
+     * processhub.cluster}, which all hubs share.
+     */
     private String ofOwn(String place) {
         return place.startsWith("processhub.cluster.") ? place
                 : this.own + place.substring(HubScopedPropertySource.FLAT.toString().length());
     }
 
     /**
-     * Other names may be those of the application; what looks like ours is misspelt or at
-     * the wrong place.
+     * Return an error only if the name is a misplaced or misspelled hub property. Any
+     * other name may belong to the application.
      */
     private static @Nullable String resembling(String element, List<String> places) {
         if (!places.isEmpty()) {
@@ -206,10 +213,10 @@ public final class HubKeys {
 
     private static String unknown(Class<?> type, String element, List<String> places) {
         if (type == List.class) {
-            return "There is no setting '" + element + "' here (expected: a list, with a dash before each part)";
+            return "There is no setting '" + element + "' here (expected: a list, with a dash before each item)";
         }
         if (!type.isRecord()) {
-            return "There is no such setting of a hub (expected: a value one level above)";
+            return "There is no such hub setting (expected: a value for the parent property)";
         }
         return unknown(element, names(type), places);
     }
@@ -217,7 +224,7 @@ public final class HubKeys {
     private static String unknown(String element, List<String> known, List<String> places) {
         return "There is no setting '" + element + "' here (expected: " + String.join(", ", known) + ")"
                 + (places.isEmpty() ? Suggestion.didYouMean(element, known)
-                        : "; there is " + String.join(", and ", places));
+                        : "; did you mean " + String.join(", or ", places) + "?");
     }
 
 }

@@ -11,10 +11,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
-/** Names of the hubs under {@code processhub.hubs}. */
+/** Finds the names of the hubs that are configured under {@code processhub.hubs}. */
 public final class HubNames {
 
-    /** What stands above the hubs. */
+    /** Property prefix of the named hubs. */
     static final ConfigurationPropertyName HUBS = ConfigurationPropertyName.of("processhub.hubs");
 
     private static final Pattern VALID = Pattern.compile("[a-z][a-z0-9-]*");
@@ -23,8 +23,8 @@ public final class HubNames {
     }
 
     /**
-     * All names, sorted; none if there is an only hub. Those of hubs that do not run here
-     * are among them.
+     * Return the sorted hub names, including those of hubs that are disabled on this
+     * member. The list is empty if the application has a single unnamed hub.
      */
     public static List<String> of(Environment environment) {
         Map<String, String> names = new TreeMap<>();
@@ -39,19 +39,19 @@ public final class HubNames {
         return List.copyOf(names.values());
     }
 
-    /** Names of environment variables have no dashes. */
+    /** Prefer the longer spelling, because environment variables omit dashes. */
     private static String better(String one, String other) {
         return (other.length() > one.length()) ? other : one;
     }
 
     /**
-     * Refuses a name that could not be that of a bean and of a property everywhere.
-     * @throws RuntimeException one that Boot reports with the name
+     * Reject a name that is not valid both as a bean name and in every property source.
+     * @throws RuntimeException an exception that Spring Boot reports with the name
      */
     static void require(String name) {
         if (!VALID.matcher(name).matches()) {
             throw Setting.invalid(HUBS + "." + name, name,
-                    name + " (expected: the name of a hub, of lower-case letters, digits and dashes, a letter first)",
+                    name + " (expected: a hub name of lower-case letters, digits and dashes, starting with a letter)",
                     null);
         }
     }

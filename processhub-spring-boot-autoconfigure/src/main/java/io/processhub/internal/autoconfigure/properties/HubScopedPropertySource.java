@@ -11,13 +11,13 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 
 /**
- * What a source says of one hub, under the names that its settings have where there is an
- * only hub: {@code processhub.hubs.prices.lease-duration} is found as
- * {@code processhub.lease-duration}. What is found still knows its real name.
+ * Exposes the properties of one named hub under the top-level names that a single hub
+ * uses. For example, {@code processhub.hubs.prices.lease-duration} is found as {@code
+ * processhub.lease-duration}. The returned properties retain their real names.
  */
 class HubScopedPropertySource implements ConfigurationPropertySource {
 
-    /** What all settings of an only hub stand under. */
+    /** Prefix of the top-level properties. */
     static final ConfigurationPropertyName FLAT = ConfigurationPropertyName.of("processhub");
 
     private final ConfigurationPropertySource source;
@@ -30,8 +30,8 @@ class HubScopedPropertySource implements ConfigurationPropertySource {
     }
 
     /**
-     * Part of a source.
-     * @param own what the settings of the hub stand under
+     * Return the part of a source that belongs to one hub.
+     * @param own the property prefix of the hub
      */
     static ConfigurationPropertySource of(ConfigurationPropertySource source, ConfigurationPropertyName own) {
         return (source instanceof IterableConfigurationPropertySource iterable) ? new Listed(iterable, own)
@@ -50,12 +50,12 @@ class HubScopedPropertySource implements ConfigurationPropertySource {
                 : ConfigurationPropertyState.ABSENT;
     }
 
-    /** The real name of a setting of the hub. */
+    /** Convert a top-level property name to its real name under the hub's prefix. */
     static ConfigurationPropertyName toOwn(ConfigurationPropertyName flat, ConfigurationPropertyName own) {
         return FLAT.equals(flat) ? own : own.append(flat.subName(FLAT.getNumberOfElements()));
     }
 
-    /** A part of which all names are known. */
+    /** Variant for a source whose property names can be enumerated. */
     private static final class Listed extends HubScopedPropertySource implements IterableConfigurationPropertySource {
 
         private final IterableConfigurationPropertySource listed;

@@ -20,9 +20,9 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.core.env.Environment;
 
 /**
- * The configuration as one of several hubs sees it: under the names that an only hub has,
- * its own settings before those that all hubs share. Its id is its name unless it has one
- * of its own.
+ * The configuration of one of several hubs, exposed under the top-level property names.
+ * The hub's own properties take precedence over those that all hubs share. The hub ID
+ * defaults to the hub's name.
  */
 public final class HubView {
 
@@ -39,8 +39,9 @@ public final class HubView {
     private final ProcessHubProperties properties;
 
     /**
-     * View of a hub.
-     * @throws RuntimeException one that Boot reports, if its settings are refused
+     * Bind the configuration of the named hub.
+     * @throws RuntimeException an exception that Spring Boot reports if a property is
+     * invalid
      */
     public HubView(String name, Environment environment) {
         HubNames.require(name);
@@ -72,7 +73,10 @@ public final class HubView {
         return this.binder;
     }
 
-    /** Makes something of the settings; a refusal names the setting that is to blame. */
+    /**
+     * Create an object from the properties. A validation failure is rethrown with the
+     * real name of the invalid property.
+     */
     public <T extends @Nullable Object> T make(Supplier<T> maker) {
         try {
             return maker.get();
@@ -83,8 +87,8 @@ public final class HubView {
     }
 
     /**
-     * Where a setting stands that the hub sees under a name: among its own, or among
-     * those of all hubs; if nowhere, then where its neighbours do.
+     * Return the real name of a property, which is either one of the hub's own or a
+     * shared one. If the property is not set, use the location of its closest siblings.
      */
     public String realName(String seen) {
         ConfigurationPropertyName flat = ConfigurationPropertyName.adapt(seen, '.');

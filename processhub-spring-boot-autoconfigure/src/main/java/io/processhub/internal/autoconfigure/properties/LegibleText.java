@@ -12,37 +12,40 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text of settings as it was meant: without blanks around it, without quotes, and in the
- * right encoding.
+ * Ensures that a string property has its intended value: without surrounding whitespace,
+ * without quotes, and decoded with the correct charset.
  */
 final class LegibleText {
 
     private static final Charset WINDOWS = Charset.forName("windows-1252");
 
-    /** Blanks of all kinds, and marks that nobody sees. */
+    /** Leading and trailing whitespace of any kind, including invisible characters. */
     private static final Pattern AROUND = Pattern.compile("^[\\s\\h\\uFEFF\\u200B]+|[\\s\\h\\uFEFF\\u200B]+$");
 
     private static final Pattern QUOTED = Pattern.compile("([\"'`])(.*)\\1|[“”„](.*)[“”]|[‘’‚](.*)[‘’]",
             Pattern.DOTALL);
 
-    /** What stands behind a value as if it were a comment. */
+    /** Trailing text that looks like a comment. */
     private static final Pattern COMMENT = Pattern.compile("\\s#.*", Pattern.DOTALL);
 
-    /** In free text, such as {@code Slack #feeds}, only with a blank on both sides. */
+    /**
+     * Free text such as {@code Slack #feeds} may contain a hash sign, so it counts as a
+     * comment only with whitespace on both sides.
+     */
     private static final Pattern COMMENT_OF_TEXT = Pattern.compile("\\s#\\s.*", Pattern.DOTALL);
 
     private LegibleText() {
     }
 
     /**
-     * Text of a setting of ours, without blanks around it.
-     * @throws IllegalArgumentException if it has quotes, or was read in another encoding
-     * than it was written in
+     * Return the value of a hub property without surrounding whitespace.
+     * @throws IllegalArgumentException if it is quoted, or was decoded with the wrong
+     * charset
      */
     static String of(String text) {
         String plain = AROUND.matcher(text).replaceAll("");
         if (QUOTED.matcher(plain).matches()) {
-            throw new IllegalArgumentException("the quotes would be a part of it (expected: "
+            throw new IllegalArgumentException("the quotes would become part of the value (expected: "
                     + plain.substring(1, plain.length() - 1) + " without quotes)");
         }
         requireEncoding(plain);
@@ -50,21 +53,20 @@ final class LegibleText {
     }
 
     /**
-     * Finds out whether a comment became a part of the value: only YAML has them behind
-     * one.
-     * @param free whether people write there what they like
-     * @throws IllegalArgumentException if it did
+     * Check that the value does not contain a trailing comment, which only YAML supports.
+     * @param free whether the property holds free text
+     * @throws IllegalArgumentException if it contains a comment
      */
     static void requireNoComment(String text, boolean free) {
         Matcher comment = (free ? COMMENT_OF_TEXT : COMMENT).matcher(text);
         if (comment.find()) {
-            throw new IllegalArgumentException("the comment would be a part of it (expected: "
-                    + text.substring(0, comment.start()).strip() + ", and the comment in a line of its own)");
+            throw new IllegalArgumentException("the comment would become part of the value (expected: "
+                    + text.substring(0, comment.start()).strip() + ", with the comment on a separate line)");
         }
     }
 
     /**
-     * Finds out whether text was read in the encoding in which it was written.
+     * Check that the text was decoded with the charset in which it was written.
      * @throws IllegalArgumentException if it was not
      */
     static void requireEncoding(String text) {
@@ -74,12 +76,13 @@ final class LegibleText {
                     + escaped(meant) + " in a .properties file, or a YAML file in UTF-8)");
         }
         if (text.contains("\uFFFD")) {
-            throw new IllegalArgumentException("characters were lost (expected: a file in UTF-8)");
+            throw new IllegalArgumentException("some characters could not be decoded (expected: a file in UTF-8)");
         }
     }
 
     /**
-     * What stands there if each of the characters is one byte of UTF-8; null otherwise.
+     * Return the intended text if the characters are UTF-8 bytes that were decoded with a
+     * single-byte charset, or {@code null} otherwise.
      */
     private static @Nullable String meant(String text) {
         if (text.chars().allMatch((character) -> character < 0x80)) {
@@ -91,7 +94,7 @@ final class LegibleText {
                 return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
             }
             catch (CharacterCodingException ex) {
-                // it is what it says
+                // Not UTF-8 that was misread as this charset.
             }
         }
         return null;

@@ -18,9 +18,9 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 
 /**
- * Finds names of labels, hubs and the like that would not stay as they were typed: Spring
- * Boot leaves out whatever is no letter from A to Z, digit or dash, unless the name is in
- * brackets, and takes names for the same that differ in case and dashes only.
+ * Detects map keys, such as label and hub names, that binding would alter. Unless a key
+ * is in brackets, Spring Boot removes every character other than ASCII letters, digits
+ * and dashes. It also treats keys that differ only in case and dashes as equal.
  */
 final class MapKeys {
 
@@ -30,7 +30,7 @@ final class MapKeys {
                     .map((component) -> component.getName().toLowerCase(Locale.ROOT)))
         .collect(Collectors.toUnmodifiableSet());
 
-    /** A part of a name, outside of brackets, with a character that is left out. */
+    /** Matches a name element outside brackets that contains a removed character. */
     private static final Pattern LOSSY = Pattern.compile("(?:^|[.\\]])([^.\\[\\]]*[^\\p{Alnum}._\\[\\]-][^.\\[\\]]*)");
 
     private static final Pattern IN_BRACKETS = Pattern.compile("\\[[^\\]]*]");
@@ -39,7 +39,7 @@ final class MapKeys {
 
     private final EnumerablePropertySource<?> source;
 
-    /** Names as they were typed, by what they are to Spring Boot. */
+    /** Original spellings, keyed by Spring Boot's canonical property name. */
     private final Map<ConfigurationPropertyName, String> spellings = new HashMap<>();
 
     private final Map<ConfigurationPropertyName, String> hubs = new HashMap<>();
@@ -49,8 +49,9 @@ final class MapKeys {
     }
 
     /**
-     * Looks at the names of all settings of the hub.
-     * @throws RuntimeException one that Boot reports with property, value, file and line
+     * Validate the names of all hub properties.
+     * @throws RuntimeException an exception that Spring Boot reports with the property,
+     * value, file and line
      */
     static void requireWhole(Environment environment) {
         ConfigurationPropertySources.get(environment).forEach((source) -> {
@@ -68,13 +69,13 @@ final class MapKeys {
         }
         Matcher lossy = LOSSY.matcher(IN_BRACKETS.matcher(typed).replaceAll("[]"));
         if (lossy.find()) {
-            throw refused(typed, "Spring Boot leaves out characters of '" + lossy.group(1)
+            throw refused(typed, "Spring Boot removes characters from '" + lossy.group(1)
                     + "' (expected: brackets around the name, \"[" + lossy.group(1) + "]\")");
         }
         Matcher truth = TRUTH.matcher(typed);
         if (truth.matches()) {
             throw refused(typed,
-                    "YAML takes the name for " + truth.group(1) + " (expected: quotes around it, as in \"NO\")");
+                    "YAML parses the name as " + truth.group(1) + " (expected: quotes around it, as in \"NO\")");
         }
         try {
             LegibleText.requireEncoding(typed);
@@ -94,7 +95,7 @@ final class MapKeys {
         String other = known.putIfAbsent(name, spelling);
         if (other != null && !other.equals(spelling)) {
             throw refused(typed, "'" + other + "' and '" + spelling
-                    + "' are one name to Spring Boot (expected: names that differ in more than case and dashes)");
+                    + "' are the same name to Spring Boot (expected: names that differ in more than case and dashes)");
         }
     }
 

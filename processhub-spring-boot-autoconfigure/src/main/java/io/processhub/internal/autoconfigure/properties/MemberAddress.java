@@ -7,12 +7,14 @@ import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses of members as people write them. */
+/** Validates and resolves the member addresses in the configuration. */
 public final class MemberAddress {
 
     private static final int LAST_PORT = 65_535;
 
-    /** Hazelcast knows ranges, such as {@code 10.1.*.*} and {@code 10.1.1.1-7}. */
+    /**
+     * Hazelcast supports address ranges such as {@code 10.1.*.*} and {@code 10.1.1.1-7}.
+     */
     private static final Pattern RANGE = Pattern.compile("[0-9.]*[*-][0-9.*-]*");
 
     private static final Pattern HOST = Pattern.compile("([\\p{Alnum}._*-]+|\\[[0-9A-Fa-f:.%]+])(?::(.*))?");
@@ -20,7 +22,7 @@ public final class MemberAddress {
     private MemberAddress() {
     }
 
-    /** Whether others could be found there: a host, mostly with a port. */
+    /** Return whether the address of another member is a host with an optional port. */
     public static boolean isRemote(String address) {
         Matcher parts = HOST.matcher(address);
         return parts.matches() && (parts.group(2) == null || isPort(parts.group(2))) || isLiteral(address);
@@ -30,7 +32,7 @@ public final class MemberAddress {
         return text.matches("\\d{1,5}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= LAST_PORT;
     }
 
-    /** Whether this member could listen there. */
+    /** Return whether this member can listen on the address. */
     static boolean isHere(String address) {
         if (isRange(address)) {
             return true;
@@ -44,8 +46,8 @@ public final class MemberAddress {
     }
 
     /**
-     * The address of this machine that a name such as {@code localhost} stands for;
-     * whatever is none stays as it is.
+     * Resolve a host name such as {@code localhost} to an address of this machine. Any
+     * other value is returned unchanged.
      */
     public static String resolved(String address) {
         if (!isRange(address) && !isLiteral(address)) {
@@ -57,7 +59,7 @@ public final class MemberAddress {
                 }
             }
             catch (UnknownHostException ex) {
-                // whoever needs it says so
+                // The invalid address is reported later, where it is used.
             }
         }
         return address;

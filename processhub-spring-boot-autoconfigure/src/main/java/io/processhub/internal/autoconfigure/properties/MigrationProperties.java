@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How a child moves to another member.
+ * Properties that determine how a child moves to another member.
  *
- * @param strategy Built-in strategy, or name of a bean of type MigrationStrategy.
- * @param coldSwap Options of the strategy of this name.
- * @param hotSwap Options of the strategy of this name.
+ * @param strategy Migration strategy, which determines how a child moves to another
+ * member. Either a built-in strategy or the name of a MigrationStrategy bean.
+ * @param coldSwap Options of the cold-swap strategy.
+ * @param hotSwap Options of the hot-swap strategy.
  */
 public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) String strategy,
         @DefaultValue ColdSwapOptions coldSwap, @DefaultValue HotSwapOptions hotSwap) {
@@ -28,29 +29,29 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
     public static final List<String> BUILT_IN = List.of(COLD_SWAP, HOT_SWAP);
 
     /**
-     * Options of the cold swap.
+     * Options of the {@code cold-swap} strategy.
      *
-     * @param maxConcurrentMoves Children of one member that may be on their way at the
-     * same time; at least 256 when it leaves.
+     * @param maxConcurrentMoves Maximum number of children that move off one member at
+     * the same time. Raised to at least 256 while the member is leaving.
      */
     public record ColdSwapOptions(@DefaultValue("24") int maxConcurrentMoves) {
     }
 
     /**
-     * Options of the hot swap.
+     * Options of the {@code hot-swap} strategy.
      *
-     * @param retention Longest time the old one goes on beside the new one; without
-     * handover only.
-     * @param handover Whether a child that moves hands its state over.
-     * @param handoverDataWait How long a child may take to export its state and to have
-     * it kept, and to say whether it is ready to move.
-     * @param onHandoverFailure What follows if the state of a child cannot be handed
+     * @param retention Maximum time for which the old instance keeps running alongside
+     * the new one. Applies only without handover.
+     * @param handover Whether a moving child hands its state over to the new instance.
+     * @param handoverDataWait Maximum time for a child to export and save its state, and
+     * to report whether it is ready to move.
+     * @param onHandoverFailure Action to take if the state of a child cannot be handed
      * over.
-     * @param childMigrationTimeout How long the new owner may take to build the bean.
-     * @param maxDeferTime How long a child may go on asking for time before it has to
-     * move.
-     * @param maxConcurrentMoves Children of one member that may be on their way at the
-     * same time; at least 256 when it leaves.
+     * @param childMigrationTimeout Maximum time for the new owner to create the child's
+     * bean.
+     * @param maxDeferTime Maximum time for which a child can postpone a move.
+     * @param maxConcurrentMoves Maximum number of children that move off one member at
+     * the same time. Raised to at least 256 while the member is leaving.
      */
     public record HotSwapOptions(@DefaultValue("5s") Duration retention, @DefaultValue("false") boolean handover,
             @DefaultValue("3s") Duration handoverDataWait,
@@ -70,8 +71,9 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
     }
 
     /**
-     * How children hand over their state, and how long their last checkpoint is awaited.
-     * @throws IllegalArgumentException if it is refused
+     * Return the settings for handing over state, which also limit the wait for a child's
+     * last checkpoint.
+     * @throws IllegalArgumentException if a property is invalid
      */
     HandoverSettings handover() {
         return this.hotSwap.toHandover();

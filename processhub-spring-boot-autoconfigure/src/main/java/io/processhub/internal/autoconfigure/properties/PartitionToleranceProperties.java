@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How many members must be together to run children.
+ * Properties that determine how many members must be connected for children to run.
  *
- * @param strategy Built-in strategy, or name of a bean of type
- * PartitionToleranceStrategy.
- * @param staticQuorum Options of the strategy of this name.
- * @param dynamicQuorum Options of the strategy of this name.
- * @param majorityQuorum Options of the strategy of this name.
- * @param database Options of the strategy of this name.
+ * @param strategy Partition tolerance strategy, which determines where children run
+ * during a network partition. Either a built-in strategy or the name of a
+ * PartitionToleranceStrategy bean.
+ * @param staticQuorum Options of the static-quorum strategy.
+ * @param dynamicQuorum Options of the dynamic-quorum strategy.
+ * @param majorityQuorum Options of the majority-quorum strategy.
+ * @param database Options of the database strategy.
  */
 public record PartitionToleranceProperties(@DefaultValue(PartitionToleranceProperties.DIVERGENCE) String strategy,
         @DefaultValue StaticQuorumOptions staticQuorum, @DefaultValue DynamicQuorumOptions dynamicQuorum,
@@ -41,12 +42,12 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
             DATABASE);
 
     /**
-     * Options of the static quorum.
+     * Options of the {@code static-quorum} strategy.
      *
-     * @param quorumSize Members that must be together; more than half of all there will
-     * ever be.
-     * @param startupConfirm Whether starts are refused until there has been a quorum;
-     * otherwise they wait for it.
+     * @param quorumSize Number of members that must be connected. Must be more than half
+     * of the largest size that the cluster will ever have.
+     * @param startupConfirm Whether to reject starts until a quorum is first reached.
+     * Otherwise, starts wait for the quorum.
      */
     public record StaticQuorumOptions(@Nullable Integer quorumSize, @DefaultValue("false") boolean startupConfirm) {
 
@@ -57,11 +58,12 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     }
 
     /**
-     * Options of the dynamic quorum.
+     * Options of the {@code dynamic-quorum} strategy.
      *
-     * @param quorumSize Percentage of the members that must be together, of those that
-     * are here and those lost within the threshold.
-     * @param thresholdTime How long a member that was lost without a goodbye counts.
+     * @param quorumSize Percentage of members that must be connected, out of the current
+     * members and those lost within threshold-time.
+     * @param thresholdTime Time for which a member that was lost without a graceful
+     * shutdown still counts toward the cluster size.
      */
     public record DynamicQuorumOptions(@Nullable Integer quorumSize, @DefaultValue("30s") Duration thresholdTime) {
 
@@ -72,11 +74,12 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     }
 
     /**
-     * Options of the majority quorum.
+     * Options of the {@code majority-quorum} strategy.
      *
-     * @param initialClusterSize Least number of members of which more than half must be
-     * together.
-     * @param trackMaxSize Whether the number grows with the cluster.
+     * @param initialClusterSize Minimum cluster size from which the required majority is
+     * calculated.
+     * @param trackMaxSize Whether to raise the cluster size to the highest number of
+     * members seen so far.
      */
     public record MajorityQuorumOptions(@DefaultValue("1") int initialClusterSize,
             @DefaultValue("true") boolean trackMaxSize) {
@@ -88,11 +91,11 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     }
 
     /**
-     * Options of the database that has the casting vote.
+     * Options of the {@code database} strategy, in which a database is the arbiter.
      *
-     * @param outage How long members that see each other go on while the database is
-     * away. Three leases apply instead while a member that was evicted for not responding
-     * is expected back.
+     * @param outage Maximum time for which connected members keep running children while
+     * the database is unavailable. Three lease durations apply instead while a member
+     * that was evicted for not responding is expected to return.
      */
     public record DatabaseOptions(@DefaultValue("2m") Duration outage) {
 
@@ -121,7 +124,8 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     }
 
     /**
-     * Nodes that must see each other before the hub says how many; 0 if none ever must.
+     * Return the number of nodes that the maps require until the hub sets the actual
+     * quorum, or 0 if the strategy never requires a quorum.
      */
     public int nodesAtFirst() {
         return switch (this.strategy) {

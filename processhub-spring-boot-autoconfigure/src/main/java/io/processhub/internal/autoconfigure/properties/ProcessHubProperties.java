@@ -26,33 +26,33 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.util.unit.DataSize;
 
 /**
- * Settings of the hub.
+ * Configuration properties of a hub.
  *
- * @param enabled Whether this application runs a hub.
- * @param hubId Name of the hub; members with the same one share their children.
- * @param distribution Who owns a child.
- * @param redundancy How many replicas a child has.
- * @param migration How a child moves to another member.
- * @param synchronization How changes of the registry reach the other members.
- * @param partitionTolerance How many members must be together to run children.
- * @param leaseDuration How long a member runs children after a quorum has last confirmed
- * it; the same on all members.
- * @param takeover When children of a lost member are taken over.
- * @param restart What follows the end of a child that nobody asked to stop.
- * @param durability What outlives all members.
- * @param maxStateSize Most bytes that the state of a child may have when it is handed
- * over or kept by a checkpoint.
- * @param maxMessageSize Most bytes that the arguments of a child or a call, and the reply
- * to a call, may have as JSON.
- * @param calls How calls to children are queued and executed.
- * @param virtualThreads How the hub treats the JVM's scheduler of virtual threads.
- * @param startupTimeout Longest time children wait for the application's runners to
- * return.
- * @param shutdownTimeout Longest time children may take to move to other members when the
- * application stops.
- * @param cluster How members find and reach each other.
- * @param sources How beans of type ChildSource are asked which children should run.
- * @param children Children that are started with the hub unless they exist already.
+ * @param enabled Whether to run a hub in this application.
+ * @param hubId ID of the hub. Members with the same hub ID share their children.
+ * @param distribution Selection of the member that owns a child.
+ * @param redundancy Number of replicas of each child.
+ * @param migration Moving children between members.
+ * @param synchronization Propagation of registry changes to other members.
+ * @param partitionTolerance Behavior during a network partition.
+ * @param leaseDuration Time for which a member may keep running children after a quorum
+ * last renewed its lease. Must be the same on all members.
+ * @param takeover Takeover of the children of a lost member.
+ * @param restart Restarting children that end without being stopped.
+ * @param durability Persistence of children across a restart of all members.
+ * @param maxStateSize Maximum size of a child's serialized state in a handover or
+ * checkpoint.
+ * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
+ * arguments, or a call's reply.
+ * @param calls Queuing and execution of calls to children.
+ * @param virtualThreads Tuning of the JVM's virtual thread scheduler.
+ * @param startupTimeout Maximum time that children wait for the application's runners to
+ * complete.
+ * @param shutdownTimeout Maximum time to wait for children to move to other members when
+ * the application shuts down.
+ * @param cluster Member discovery and networking.
+ * @param sources Polling of ChildSource beans.
+ * @param children Children to start with the hub, unless they already exist.
  */
 @ConfigurationProperties("processhub")
 public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @DefaultValue("default") String hubId,
@@ -75,25 +75,25 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     }
 
     /**
-     * How long members may run children unconfirmed.
-     * @throws IllegalArgumentException if it is refused
+     * Return the lease settings.
+     * @throws IllegalArgumentException if a property is invalid
      */
     public LeaseSettings toLease() {
         return new LeaseSettings(this.leaseDuration, this.takeover.trustConnectionRefused);
     }
 
     /**
-     * The child types of a hub.
-     * @param hubs names of all hubs of the application
-     * @throws InvalidConfigurationPropertyValueException if a setting is refused
+     * Find the child types of a hub.
+     * @param hubs the names of all hubs in the application
+     * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public SpringChildTypes toChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs) {
         return Setting.under("processhub", () -> new SpringChildTypes(beans, hub, hubs, bytes(this.maxMessageSize)));
     }
 
     /**
-     * Return how the code of children is run.
-     * @throws InvalidConfigurationPropertyValueException if a setting is invalid
+     * Return the settings for executing the code of children.
+     * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public ExecutionSettings toExecution() {
         return Setting.under("processhub.calls", () -> this.calls.toSettings(this.virtualThreads.addCarriers));
@@ -104,8 +104,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     }
 
     /**
-     * How the state of children is kept.
-     * @throws InvalidConfigurationPropertyValueException if a setting is refused
+     * Return the configuration for saving the state of children.
+     * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public StateKeeping toKeeping(StateStore store, StateSerializer serializer) {
         HandoverSettings handover = Setting.under("processhub.migration.hot-swap", this.migration::handover);
@@ -113,7 +113,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
                 () -> new StateKeeping(store, serializer, bytes(this.maxStateSize), handover));
     }
 
-    /** Names of the strategies by their kind. */
+    /** Return the names of the selected strategies, keyed by kind. */
     public Map<String, String> strategiesByKind() {
         Map<String, String> strategies = new LinkedHashMap<>();
         strategies.put("distribution", this.distribution.strategy());
@@ -124,18 +124,19 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         return strategies;
     }
 
-    /** Names of the strategies. */
+    /** Return the names of the selected strategies. */
     public List<String> strategies() {
         return List.copyOf(strategiesByKind().values());
     }
 
     /**
-     * How changes of the registry reach the other members.
+     * Properties that determine how registry changes reach the other members.
      *
-     * @param strategy Built-in strategy, or name of a bean of type
-     * SynchronizationStrategy.
-     * @param pubsub Options of the strategy of this name.
-     * @param gossip Options of the strategy of this name.
+     * @param strategy Synchronization strategy, which determines how registry changes
+     * reach the other members. Either a built-in strategy or the name of a
+     * SynchronizationStrategy bean.
+     * @param pubsub Options of the pubsub strategy.
+     * @param gossip Options of the gossip strategy.
      */
     public record Synchronization(@DefaultValue(Synchronization.PUBSUB) String strategy,
             @DefaultValue PubSubOptions pubsub, @DefaultValue GossipOptions gossip) {
@@ -147,23 +148,25 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         public static final List<String> BUILT_IN = List.of(PUBSUB, GOSSIP);
 
         /**
-         * Options of publishing.
+         * Options of the {@code pubsub} strategy.
          *
-         * @param syncInterval Time between two comparisons of what the members know,
-         * which find what was missed.
+         * @param syncInterval Interval at which members compare their views of the
+         * registry to repair missed updates.
          */
         public record PubSubOptions(@DefaultValue("15s") Duration syncInterval) {
         }
 
         /**
-         * Options of gossip.
+         * Options of the {@code gossip} strategy.
          *
-         * @param recipients Members to which a member passes on news in each round.
-         * @param restrictedInit Whether a joining member is not given a full copy at
-         * first, but only what still differs at a later comparison.
-         * @param interval Time between two rounds.
-         * @param syncInterval Time between two comparisons of what the members know,
-         * which find what was missed.
+         * @param recipients Number of members to which a member forwards updates in each
+         * round.
+         * @param restrictedInit Whether to skip sending a full copy of the registry to a
+         * joining member. The member then receives only the differences found by a later
+         * comparison.
+         * @param interval Interval between gossip rounds.
+         * @param syncInterval Interval at which members compare their views of the
+         * registry to repair missed updates.
          */
         public record GossipOptions(@DefaultValue("3") int recipients, @DefaultValue("false") boolean restrictedInit,
                 @DefaultValue("100ms") Duration interval, @DefaultValue("15s") Duration syncInterval) {
@@ -185,7 +188,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     }
 
     /**
-     * How the hub treats the JVM's scheduler of virtual threads.
+     * Properties for tuning the JVM's virtual thread scheduler.
      *
      * @param addCarriers Whether to raise the scheduler's parallelism temporarily while
      * all of its carrier threads are occupied. Affects the whole JVM.
@@ -195,29 +198,29 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     }
 
     /**
-     * When children of a lost member are taken over.
+     * Properties that determine when the children of a lost member are taken over.
      *
-     * @param trustConnectionRefused Whether a member whose connections have ended counts
-     * as dead at once, so that nobody waits for the end of its lease; safe only where all
-     * members run on one host.
+     * @param trustConnectionRefused Whether to consider a member dead as soon as its
+     * connections close, without waiting for its lease to expire. Safe only if all
+     * members run on the same host.
      */
     public record Takeover(@DefaultValue("false") boolean trustConnectionRefused) {
     }
 
     /**
-     * A child that is started with the hub. Its arguments are bound to the arguments of
-     * its type, from {@code processhub.children[n].args}.
+     * A child that is started with the hub. The properties under {@code
+     * processhub.children[n].args} are bound to the argument type of its child type.
      *
-     * @param id Id of the child, unique in the hub.
-     * @param type Child type, the value of a {@code @HubProcess} annotation.
-     * @param labels Labels that a member must have to run it.
-     * @param members Names of the members it is bound to, for the guided strategy.
-     * @param tags Words to find it by.
-     * @param metadata What the application wants to know of it.
-     * @param restart Which ends call for a restart; what processhub.restart says if not
-     * set.
-     * @param shutdown Time it has to end after its interrupt before it is reported as
-     * stuck.
+     * @param id ID of the child. Must be unique within the hub.
+     * @param type Child type, as named by a HubProcess annotation.
+     * @param labels Labels that a member must have to run the child.
+     * @param members Names of the members that the child is bound to under the guided
+     * strategy.
+     * @param tags Tags by which the child can be looked up.
+     * @param metadata Application-defined metadata of the child.
+     * @param restart Restart mode of the child. Defaults to processhub.restart.mode.
+     * @param shutdown Time that the child has to end after it is interrupted, before it
+     * is reported as stuck.
      */
     public record Child(@Nullable String id, @Nullable String type, @DefaultValue Map<String, String> labels,
             @DefaultValue List<String> members, @DefaultValue List<String> tags,

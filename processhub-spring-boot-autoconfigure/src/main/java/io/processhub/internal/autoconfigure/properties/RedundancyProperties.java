@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How many replicas a child has.
+ * Properties that determine how many replicas a child has.
  *
- * @param strategy Built-in strategy, or name of a bean of type RedundancyStrategy.
- * @param replication Options of the strategy of this name.
+ * @param strategy Redundancy strategy, which determines how many replicas a child has.
+ * Either a built-in strategy or the name of a RedundancyStrategy bean.
+ * @param replication Options of the replication strategy.
  */
 public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARITY) String strategy,
         @DefaultValue ReplicationOptions replication) {
@@ -25,12 +26,12 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
     public static final List<String> BUILT_IN = List.of(SINGULARITY, REPLICATION);
 
     /**
-     * Options of replication.
+     * Options of the {@code replication} strategy.
      *
-     * @param factor Replicas of each child: a number, or cluster-size for one on each
-     * member that runs the hub.
-     * @param model What replicas are to each other.
-     * @param signal Roles that children are told which implement RoleAware.
+     * @param factor Number of replicas of each child, or cluster-size for one replica on
+     * each member that runs the hub.
+     * @param model Replication model, which determines how many replicas are active.
+     * @param signal Roles of which children that implement RoleAware are notified.
      */
     public record ReplicationOptions(@DefaultValue("2") String factor,
             @DefaultValue("active-active") Replication.Model model, @DefaultValue("none") Replication.Signal signal) {

@@ -7,17 +7,16 @@ import io.processhub.RestartPolicy;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What follows the end of a child that nobody asked to stop.
+ * Properties for restarting children that end without being stopped.
  *
- * @param mode Which ends call for a restart: all, failures only, or none.
- * @param maxRestarts Restarts within the window that are allowed; one more is too many.
- * The default delays keep a child from ever reaching the default limit.
- * @param within Window in which restarts are counted.
- * @param escalate What becomes of a child that has failed too often: it stays down, or
- * another member tries it once.
+ * @param mode When to restart a child that ends without being stopped.
+ * @param maxRestarts Maximum number of restarts within the window set by restart.within.
+ * With the default backoff, a child never reaches the default limit.
+ * @param within Time window in which restarts are counted.
+ * @param escalate Action to take when a child exceeds max-restarts.
  * @param backoff Delays before restarts.
- * @param crashWindow Time after a takeover in which the loss of the new member makes the
- * child a suspect for quarantine. Zero turns the quarantine off.
+ * @param crashWindow Time after a takeover during which the loss of the new member makes
+ * the child a suspect for quarantine. Set to 0 to disable quarantine.
  */
 public record RestartProperties(@DefaultValue("permanent") RestartPolicy.Mode mode,
         @DefaultValue("100") int maxRestarts, @DefaultValue("4s") Duration within,
@@ -25,12 +24,13 @@ public record RestartProperties(@DefaultValue("permanent") RestartPolicy.Mode mo
         @DefaultValue("60s") Duration crashWindow) {
 
     /**
-     * Delays before restarts.
+     * Exponential backoff between restarts.
      *
      * @param initial Delay before the first restart.
-     * @param multiplier Factor from one delay to the next.
-     * @param max Longest delay before jitter.
-     * @param jitter Share by which a delay may be longer or shorter, from 0 to 1.
+     * @param multiplier Multiplier applied to the previous delay.
+     * @param max Maximum delay, before jitter is applied.
+     * @param jitter Fraction by which a delay is randomly lengthened or shortened, from 0
+     * to 1.
      */
     public record Backoff(@DefaultValue("100ms") Duration initial, @DefaultValue("2.0") double multiplier,
             @DefaultValue("30s") Duration max, @DefaultValue("0.2") double jitter) {

@@ -9,25 +9,28 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Tells Boot which property is to blame, so that its report can say in which file and
- * line it stands.
+ * Attributes a validation failure to a property, so that Spring Boot's failure report can
+ * show the file and line in which the property is set.
  */
 public final class Setting {
 
-    /** What the records of the core say: {@code name: value (expected: …)}. */
+    /**
+     * The format of the settings records' validation messages: {@code name: value
+     * (expected: …)}.
+     */
     private static final Pattern MESSAGE = Pattern
         .compile("([a-z][a-z0-9.\\[\\]-]*)(?: of child '.*')?: (.*?) (\\(expected: .*\\))", Pattern.DOTALL);
 
-    /** Stands for the value of a property that must be set. */
+    /** Placeholder for the value of a required property that is missing. */
     static final String NOT_SET = "not set";
 
     private Setting() {
     }
 
     /**
-     * Makes something of settings.
-     * @param prefix property under which the settings stand
-     * @throws InvalidConfigurationPropertyValueException if they are refused
+     * Create an object from properties.
+     * @param prefix the prefix of the properties
+     * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public static <T extends @Nullable Object> T under(String prefix, Supplier<T> maker) {
         try {
@@ -39,9 +42,9 @@ public final class Setting {
     }
 
     /**
-     * Looks at settings.
-     * @param prefix property under which the settings stand
-     * @throws InvalidConfigurationPropertyValueException if they are refused
+     * Run a validation of properties.
+     * @param prefix the prefix of the properties
+     * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public static void check(String prefix, Runnable check) {
         try {
@@ -53,8 +56,8 @@ public final class Setting {
     }
 
     /**
-     * The exception for a refusal that names its property in the form of the core's
-     * records.
+     * Convert a validation failure, taking the property name and value from its message
+     * if the message has the standard format.
      */
     public static InvalidConfigurationPropertyValueException invalid(String prefix, IllegalArgumentException ex) {
         Matcher message = MESSAGE.matcher(String.valueOf(ex.getMessage()));

@@ -14,10 +14,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.core.ResolvableType;
 
-/** Where settings belong that somebody has put elsewhere. */
+/** Finds the correct name of a property that was set under the wrong prefix. */
 final class SettingPlaces {
 
-    /** Its keys are Hazelcast's. */
+    /** Prefix whose keys are defined by Hazelcast. */
     static final ConfigurationPropertyName KUBERNETES = ConfigurationPropertyName
         .of("processhub.cluster.join.kubernetes");
 
@@ -27,7 +27,7 @@ final class SettingPlaces {
             ProcessHubProperties.Synchronization.BUILT_IN, "processhub.partition-tolerance.strategy",
             PartitionToleranceProperties.BUILT_IN);
 
-    /** Those that have names or numbers of their own below them. */
+    /** Properties that have user-defined keys or indexes below them. */
     private static final Pattern OPEN = Pattern
         .compile("processhub(hubs|primary|children|clusterlabels|clusterjoin(members|kubernetes))");
 
@@ -35,9 +35,9 @@ final class SettingPlaces {
     }
 
     /**
-     * Full names of the settings whose last part is this one; of several strategies, the
-     * one that may have the value.
-     * @param element part of a name, without dashes and in lower case
+     * Return the full names of the properties that end with the given element. If the
+     * value names a built-in strategy, return only the property that accepts it.
+     * @param element a name element, in lower case and without dashes
      */
     static List<String> of(String element, @Nullable Object value) {
         List<String> found = all().stream()
@@ -51,8 +51,8 @@ final class SettingPlaces {
     }
 
     /**
-     * Whether the hub reads a setting of this name. In a variable of the environment each
-     * word is a part of the name.
+     * Return whether the hub reads a property of this name. Separators are ignored,
+     * because each word of an environment variable becomes a separate name element.
      */
     static boolean isRead(ConfigurationPropertyName name) {
         String typed = letters(name);
@@ -63,7 +63,7 @@ final class SettingPlaces {
         return name.toString().replaceAll("[^a-z0-9]", "");
     }
 
-    /** All settings of an only hub, and the groups that they are in. */
+    /** Return the names of all top-level hub properties and of their groups. */
     static List<ConfigurationPropertyName> all() {
         List<ConfigurationPropertyName> all = new ArrayList<>();
         look(ProcessHubProperties.class, HubScopedPropertySource.FLAT, all);

@@ -7,15 +7,15 @@ import io.processhub.internal.source.SourceSettings;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How beans of type ChildSource are asked which children should run.
+ * Properties for polling {@code ChildSource} beans for the children that should run.
  *
- * @param interval Time between two polls. Removals in a result that takes longer have to
- * be confirmed by three polls in a row.
- * @param maxStoppedShare Largest share of the children of a source that one poll may
- * stop, from 0 to 1. A larger removal has to be confirmed by three polls in a row, unless
- * the source has at most ten children. With 0, a source stops no children.
- * @param stopUnlisted Whether a child of processhub.children ends when no member lists it
- * any more; otherwise it runs until it is stopped.
+ * @param interval Interval between polls of each ChildSource bean. If a poll takes longer
+ * than this, its removals must be confirmed by three consecutive polls.
+ * @param maxStoppedShare Maximum fraction of a source's children that one poll may stop,
+ * from 0 to 1. A larger removal must be confirmed by three consecutive polls, unless the
+ * source has at most ten children. If 0, a source never stops children.
+ * @param stopUnlisted Whether to stop a child from processhub.children once no member
+ * lists it. Otherwise, the child runs until it is stopped explicitly.
  */
 public record SourceProperties(@DefaultValue("30s") Duration interval, @DefaultValue("0.5") double maxStoppedShare,
         @DefaultValue("false") boolean stopUnlisted) {

@@ -23,8 +23,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.ResolvableType;
 
 /**
- * Makes specs of {@code processhub.children}. What is wrong with them ends the start of
- * the application.
+ * Creates child specs from {@code processhub.children}. An invalid entry causes
+ * application startup to fail.
  */
 public final class StaticChildren {
 
@@ -51,8 +51,8 @@ public final class StaticChildren {
     }
 
     /**
-     * A short text that differs if the children do. Arguments that are a set have another
-     * order in each JVM, so the parts of their JSON are sorted.
+     * Return a short hash of the configured children. The parts of the arguments' JSON
+     * are sorted, because the iteration order of a set differs between JVMs.
      */
     public String fingerprint() {
         return Long.toHexString(TextHash.of(this.specs.stream()

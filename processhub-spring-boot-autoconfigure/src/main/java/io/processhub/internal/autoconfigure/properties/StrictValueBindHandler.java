@@ -20,15 +20,15 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.unit.DataSize;
 
 /**
- * Finds settings of the hub that would be taken for something else than was typed, from
- * wherever they come: times without a unit, text in quotes or in a wrong encoding, and
- * what YAML makes of {@code NO}. Leaves out blanks around text.
+ * Rejects hub properties, from any source, that would be bound to something other than
+ * the intended value: durations without a unit, quoted or wrongly decoded strings, and
+ * YAML's implicit conversion of values such as {@code NO}. Also trims strings.
  */
 public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private static final Logger log = EscapingLogger.of(StrictValueBindHandler.class);
 
-    /** Where people write what they like. */
+    /** Prefixes of the properties that hold free text. */
     private static final List<ConfigurationPropertyName> FREE = Stream
         .of("processhub.children", "processhub.cluster.labels")
         .map(ConfigurationPropertyName::of)
@@ -36,8 +36,8 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private static final String HIDDEN = "******";
 
-    private static final String SECRET_ALONE = "quotes, or characters in another encoding would be a part of it"
-            + " (expected: the secret alone)";
+    private static final String SECRET_ALONE = "quotes or wrongly decoded characters would become part of the value"
+    + " (expected: only the secret)";
 
     private final boolean ofApplication;
 
@@ -46,12 +46,15 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         this.ofApplication = ofApplication;
     }
 
-    /** For settings of the hub; those of others are left alone. */
+    /** Create a handler for the hub's properties. All other properties are unaffected. */
     public static BindHandler ofHub(BindHandler parent) {
         return new StrictValueBindHandler(parent, false);
     }
 
-    /** For arguments of children: blanks and quotes are the application's affair. */
+    /**
+     * Create a handler for the arguments of children. It preserves whitespace and quotes,
+     * which may be significant to the application.
+     */
     static BindHandler ofArgs(BindHandler parent) {
         return new StrictValueBindHandler(parent, true);
     }
@@ -65,7 +68,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         return super.onSuccess(name, target, context, read);
     }
 
-    /** Whatever could not be read may have had quotes or a comment. */
+    /** Check whether quotes or a trailing comment caused the conversion to fail. */
     @Override
     public @Nullable Object onFailure(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
             Exception error) throws Exception {
@@ -78,8 +81,9 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     }
 
     /**
-     * The context still has the property that was read last. One of several hubs sees its
-     * settings under other names.
+     * Return whether the property belongs to the name being bound, since the context
+     * retains the last property that was read. Only the last elements are compared,
+     * because a named hub binds its properties under a different prefix.
      */
     private static boolean isOf(ConfigurationProperty property, ConfigurationPropertyName name) {
         return property.getName().getLastElement(Form.UNIFORM).equals(name.getLastElement(Form.UNIFORM));
@@ -120,7 +124,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         });
     }
 
-    /** What is wrong with a secret does not repeat it. */
+    /** Run a check and attribute its failure to the property, masking a secret. */
     private static <T> T check(ConfigurationProperty property, Supplier<T> reading) {
         try {
             return reading.get();
@@ -142,7 +146,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     }
 
     private static String legible(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
-        // a secret may have any text
+        // A secret may contain text that looks like a comment.
         if (!YamlScalar.isSourceOf(property) && !isSecret(property)) {
             LegibleText.requireNoComment(text, FREE.stream().anyMatch((part) -> part.isAncestorOf(name)));
         }
@@ -153,7 +157,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         return property.getName().getLastElement(Form.UNIFORM).equals(HubKeys.SECRET);
     }
 
-    /** With placeholders resolved. */
+    /** Return the value as a string, with placeholders resolved. */
     private static String typed(ConfigurationPropertyName name, BindContext context) {
         return context.getBinder().bind(name, Bindable.of(String.class)).orElse("").strip();
     }

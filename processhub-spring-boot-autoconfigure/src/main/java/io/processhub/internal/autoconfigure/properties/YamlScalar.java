@@ -15,15 +15,15 @@ import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.io.Resource;
 
 /**
- * Text that YAML takes for a number or a truth value: {@code NO} is false, {@code 007} is
- * 7, {@code 12:30} is 750, and {@code 1.10} is 1.1. What was typed is read from the file
- * again.
+ * Detects scalars that YAML implicitly converts to a number or boolean: {@code NO}
+ * becomes false, {@code 007} becomes 7, {@code 12:30} becomes 750, and {@code 1.10}
+ * becomes 1.1. The original text is read from the file again.
  */
 final class YamlScalar {
 
     private static final Pattern PLAIN = Pattern.compile("[^\\s,\\]}#&!*]+");
 
-    /** Octal, or in sixties. */
+    /** Matches octal and base 60 numbers. */
     private static final Pattern ODD_NUMBER = Pattern.compile("0\\d+|[\\d:]+:\\d+");
 
     private static final Pattern YAML = Pattern.compile(".*\\.ya?ml", Pattern.CASE_INSENSITIVE);
@@ -32,31 +32,32 @@ final class YamlScalar {
     }
 
     /**
-     * Finds out whether YAML left a value as it was typed.
-     * @throws IllegalArgumentException if it did not
+     * Check that YAML did not change the value.
+     * @throws IllegalArgumentException if it did
      */
     static void requireAsTyped(ConfigurationProperty property) {
         Object value = property.getValue();
         String typed = (value instanceof Number || value instanceof Boolean) ? typed(property.getOrigin()) : null;
         if (typed != null && !typed.equalsIgnoreCase(value.toString())) {
             throw new IllegalArgumentException(
-                    "YAML takes " + typed + " for " + value + " (expected: quotes around it, \"" + typed + "\")");
+                    "YAML parses " + typed + " as " + value + " (expected: quotes around it, \"" + typed + "\")");
         }
     }
 
     /**
-     * Finds out whether YAML read a number as people do: {@code 05701} is 3009 to it.
+     * Check that YAML parsed a number as decimal. For example, it parses {@code 05701} as
+     * 3009.
      * @throws IllegalArgumentException if it did not
      */
     static void requireDecimal(ConfigurationProperty property) {
         String typed = (property.getValue() instanceof Number) ? typed(property.getOrigin()) : null;
         if (typed != null && ODD_NUMBER.matcher(typed).matches()) {
-            throw new IllegalArgumentException("YAML takes " + typed + " for " + property.getValue()
-                    + " (expected: a number without zeros before it, and without colons)");
+            throw new IllegalArgumentException("YAML parses " + typed + " as " + property.getValue()
+                    + " (expected: a number without leading zeros or colons)");
         }
     }
 
-    /** Whether a value stands in a YAML file. */
+    /** Return whether the property comes from a YAML file. */
     static boolean isSourceOf(ConfigurationProperty property) {
         TextResourceOrigin file = file(property.getOrigin());
         Resource resource = (file != null) ? file.getResource() : null;
@@ -88,7 +89,10 @@ final class YamlScalar {
         }
     }
 
-    /** Null if something else than a plain scalar stands there, such as an anchor. */
+    /**
+     * Return the plain scalar at a position, or {@code null} for anything else, such as
+     * an anchor.
+     */
     private static @Nullable String scalar(String line, int column) {
         if (column >= line.codePointCount(0, line.length())) {
             return null;

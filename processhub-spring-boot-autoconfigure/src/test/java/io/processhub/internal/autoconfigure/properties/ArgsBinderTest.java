@@ -38,7 +38,7 @@ class ArgsBinderTest {
                     args.first.sice    | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
                     args.more[0].sice  | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
                     args.named.a.sice  | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
-                    args.shape.radius  | Shape is an interface, of which Spring Boot makes nothing (expected: a record, or a start in code)
+                    args.shape.radius  | Shape is an interface, which Spring Boot cannot bind (expected: a record, or starting the child programmatically)
                     """)
     void whatIsWrongIsNamed(String property, String reason) {
         ArgsBinder binder = new ArgsBinder(new Binder(new MapConfigurationPropertySource(Map.of(property, "1"))));

@@ -120,8 +120,8 @@ class SettingsAsTypedTest {
                             "PROCESSHUB_CLUSTER_MEMBERS", "10.0.0.1", "PROCESSHUB_CLUSTER_BIND_ADDRESS", "10.0.0.1",
                             "PROCESSHUB_CLUSTER_JOIN_SERVICE_ID", "feeds")));
         assertThat(bind().cluster().secret()).isNull();
-        assertThat(output).contains("processhub.secret sets nothing; the hub reads processhub.cluster.secret")
-            .contains("processhub.cluster.members sets nothing; the hub reads processhub.cluster.join.members")
+        assertThat(output).contains("processhub.secret has no effect; use processhub.cluster.secret")
+            .contains("processhub.cluster.members has no effect; use processhub.cluster.join.members")
             .doesNotContain("a-long-text", "service", "address", "port");
     }
 
@@ -150,25 +150,25 @@ class SettingsAsTypedTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^',
             textBlock = """
-                    hub-id: NO                                  | YAML takes NO for false
-                    hub-id: 12:30                               | YAML takes 12:30 for 750
-                    hub-id: 007                                 | YAML takes 007 for 7
-                    cluster: {port: 05701}                      | YAML takes 05701 for 3009
-                    restart: {max-restarts: 1:30}               | YAML takes 1:30 for 90
-                    children: [{id: a, type: b, tags: NO}]      | YAML takes NO for false
-                    cluster: {labels: [zone-a, ssd]}            | a list (expected: names with their values)
-                    children: [{id: off, type: b}]              | YAML takes off for false
-                    children: [{id: a, type: b, tags: [1_000]}] | YAML takes 1_000 for 1000
-                    cluster: {labels: {version: 1.10}}          | YAML takes 1.10 for 1.1
-                    restart: {within: 12:30}                    | YAML takes 12:30 for 750
-                    cluster: {labels: {NO: fjord}}              | YAML takes the name for false
-                    cluster: {labels: {Größe (m): 3}}           | Spring Boot leaves out characters of 'Größe (m)'
+                    hub-id: NO                                  | YAML parses NO as false
+                    hub-id: 12:30                               | YAML parses 12:30 as 750
+                    hub-id: 007                                 | YAML parses 007 as 7
+                    cluster: {port: 05701}                      | YAML parses 05701 as 3009
+                    restart: {max-restarts: 1:30}               | YAML parses 1:30 as 90
+                    children: [{id: a, type: b, tags: NO}]      | YAML parses NO as false
+                    cluster: {labels: [zone-a, ssd]}            | a list (expected: a map of names to values)
+                    children: [{id: off, type: b}]              | YAML parses off as false
+                    children: [{id: a, type: b, tags: [1_000]}] | YAML parses 1_000 as 1000
+                    cluster: {labels: {version: 1.10}}          | YAML parses 1.10 as 1.1
+                    restart: {within: 12:30}                    | YAML parses 12:30 as 750
+                    cluster: {labels: {NO: fjord}}              | YAML parses the name as false
+                    cluster: {labels: {Größe (m): 3}}           | Spring Boot removes characters from 'Größe (m)'
                     children: [{id: a, type: b, metadata: {Tenant Name: x}}] | (expected: brackets around the name, "[Tenant Name]")
-                    hubs: {prices: {enabled: true}, Prices: {enabled: true}} | 'prices' and 'Prices' are one name to Spring Boot
-                    cluster: {labels: {zone: a, Zone: b}}       | are one name to Spring Boot
+                    hubs: {prices: {enabled: true}, Prices: {enabled: true}} | 'prices' and 'Prices' are the same name to Spring Boot
+                    cluster: {labels: {zone: a, Zone: b}}       | are the same name to Spring Boot
                     hubs: "prices, games"                       | processhub.hubs.prices.hub-id: prices
                     hubs: [prices, games]                       | processhub.hubs.prices.hub-id: prices
-                    children: {a: {type: b}}                    | a list, with a dash before each part
+                    children: {a: {type: b}}                    | a list, with a dash before each item
                     cluster: {labels: {zone: "'a'"}}            | a without quotes
                     cluster: {name: „feeds“}                    | feeds without quotes
                     """)
@@ -212,22 +212,22 @@ class SettingsAsTypedTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
-            hub-id=feeds # comment                        | feeds, and the comment in a line of its own
-            hub-id=feeds #comment                         | feeds, and the comment in a line of its own
-            hub-id="feeds" # comment                      | "feeds", and the comment in a line of its own
-            hub-id=${name:feeds} # comment                | ${name:feeds}, and the comment in a line of its own
-            enabled=true # comment                        | true, and the comment in a line of its own
-            cluster.port=5701 # comment                   | 5701, and the comment in a line of its own
-            cluster.weight=2 # comment                    | 2, and the comment in a line of its own
-            cluster.join.mode=tcp # comment               | tcp, and the comment in a line of its own
-            cluster.join.members=a:1, b:2 # comment       | a:1, b:2, and the comment in a line of its own
-            cluster.join.kubernetes.service-dns=a # dns   | a, and the comment in a line of its own
-            cluster.labels.zone=a # comment               | a, and the comment in a line of its own
-            shutdown-timeout=60s # comment                | 60s, and the comment in a line of its own
-            max-state-size=1MB # comment                  | 1MB, and the comment in a line of its own
-            children[0].tags=a # comment                  | a, and the comment in a line of its own
-            hubs.prices.shutdown-timeout=60s # comment    | 60s, and the comment in a line of its own
-            hubs.prices.hub-id=feeds # comment            | feeds, and the comment in a line of its own
+            hub-id=feeds # comment                        | feeds, with the comment on a separate line
+            hub-id=feeds #comment                         | feeds, with the comment on a separate line
+            hub-id="feeds" # comment                      | "feeds", with the comment on a separate line
+            hub-id=${name:feeds} # comment                | ${name:feeds}, with the comment on a separate line
+            enabled=true # comment                        | true, with the comment on a separate line
+            cluster.port=5701 # comment                   | 5701, with the comment on a separate line
+            cluster.weight=2 # comment                    | 2, with the comment on a separate line
+            cluster.join.mode=tcp # comment               | tcp, with the comment on a separate line
+            cluster.join.members=a:1, b:2 # comment       | a:1, b:2, with the comment on a separate line
+            cluster.join.kubernetes.service-dns=a # dns   | a, with the comment on a separate line
+            cluster.labels.zone=a # comment               | a, with the comment on a separate line
+            shutdown-timeout=60s # comment                | 60s, with the comment on a separate line
+            max-state-size=1MB # comment                  | 1MB, with the comment on a separate line
+            children[0].tags=a # comment                  | a, with the comment on a separate line
+            hubs.prices.shutdown-timeout=60s # comment    | 60s, with the comment on a separate line
+            hubs.prices.hub-id=feeds # comment            | feeds, with the comment on a separate line
             shutdown-timeout="60s"                        | 60s without quotes
             """)
     void aCommentBehindAValueIsRefused(String line, String reason) throws IOException {
@@ -257,14 +257,14 @@ class SettingsAsTypedTest {
     @ValueSource(strings = { "\"a-long-text\"", "a-long-täxt" })
     void aSecretThatIsMisreadIsNotShown(String typed) throws IOException {
         properties("cluster.secret=" + typed);
-        assertThat(refusal()).contains("processhub.cluster.secret", "expected: the secret alone")
+        assertThat(refusal()).contains("processhub.cluster.secret", "expected: only the secret")
             .doesNotContain("a-long");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             poll: 5          | 5 without a unit is 5 ms
-            country: NO      | YAML takes NO for false
+            country: NO      | YAML parses NO as false
             country: 'ZÃ¼rich' | was read in the wrong encoding
             """)
     void argumentsOfChildrenAreLookedAtToo(String line, String reason) throws IOException {
