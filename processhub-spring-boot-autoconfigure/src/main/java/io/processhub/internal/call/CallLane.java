@@ -17,20 +17,24 @@ import io.processhub.internal.child.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of this member to one child, in their order. Those that wait go in one batch to
- * the member that has the child, one batch at a time until it says that it has taken
- * them; calls go to another member only when the last one has answered for all it was
- * given. So no call overtakes another, and none is carried out twice. What comes back is
- * sent again, in its place. Safe for many threads; tells nobody anything itself.
+ * The ordered queue of calls from this member to one child.
+ * <p>
+ * Queued calls are sent in batches to the member that holds the child. The next batch is
+ * sent only after the previous one has been acknowledged, and calls go to a different
+ * member only after the previous member has responded to all calls that it received.
+ * Calls are therefore never reordered or executed twice. A returned call is requeued at
+ * its original position.
+ * <p>
+ * This class is thread-safe. It does not send messages or complete calls itself.
  */
 final class CallLane {
 
     private static final int MOST_IN_ONE = 1_000;
 
-    /** So that many large calls do not make one huge message. */
+    /** The argument length at which a batch is closed, to avoid very large messages. */
     private static final int ENOUGH_TEXT = 256 * 1024;
 
-    /** How often calls follow hints from member to member without a pause. */
+    /** The maximum number of consecutive redirects to follow without a delay. */
     private static final int MOST_HOPS = 3;
 
     private static final long PAUSE = Duration.ofMillis(20).toNanos();
@@ -41,21 +45,21 @@ final class CallLane {
 
     private final TreeMap<Long, OutgoingCall> waiting = new TreeMap<>();
 
-    /** Handed to {@link #at}, and not answered. */
+    /** Calls that were sent to {@link #at} and await a response. */
     private final TreeMap<Long, OutgoingCall> handed = new TreeMap<>();
 
     private final AtomicLong pendingBytes = new AtomicLong();
 
     private @Nullable MemberId at;
 
-    /** Batch that is on its way, 0 if none. */
+    /** The number of the unacknowledged batch, or 0 if there is none. */
     private long underWay;
 
     private Set<Long> numbersUnderWay = Set.of();
 
     private long round;
 
-    /** Since when the member that has the calls is gone, 0 if it is not. */
+    /** The time at which {@link #at} was first seen to be down, or 0 if it is up. */
     private long goneSince;
 
     private int hops;
@@ -64,7 +68,7 @@ final class CallLane {
 
     private @Nullable Claim hint;
 
-    private String held = "nobody has looked for it yet";
+    private String held = "it has not been routed yet";
 
     CallLane(LongSupplier numbers) {
         this.numbers = numbers;
@@ -72,11 +76,11 @@ final class CallLane {
         this.notBefore = System.nanoTime();
     }
 
-    /** Calls that are to go to a member now. */
+    /** A batch of calls that is ready to be sent to a member. */
     record Batch(MemberId target, long number, long round, Map<Long, OutgoingCall> calls) {
     }
 
-    /** Return the counter of the bytes in its calls that have not ended. */
+    /** Return the counter of the bytes in this queue's incomplete calls. */
     AtomicLong pendingBytes() {
         return this.pendingBytes;
     }
@@ -89,28 +93,37 @@ final class CallLane {
         return this.waiting.isEmpty() && this.handed.isEmpty();
     }
 
-    /** Whether something could go now, if the child is somewhere. */
+    /**
+     * Return whether a batch could be sent now, provided that there is a route to the
+     * child.
+     */
     synchronized boolean isReady(long now) {
         return !this.waiting.isEmpty() && this.underWay == 0 && now - this.notBefore >= 0;
     }
 
-    /** Who has the child according to whoever sent calls back last. */
+    /** Return the child's claim according to the last redirect or registry lookup. */
     synchronized @Nullable Claim hint() {
         return this.hint;
     }
 
-    /** The registry says who has the child; null if nobody has at the moment. */
+    /**
+     * Record the active claim that a registry lookup returned, or {@code null} if there
+     * is none.
+     */
     synchronized void expectAt(@Nullable Claim claim) {
         this.hint = claim;
     }
 
-    /** Takes what is to go to this member now; null if nothing is. */
+    /**
+     * Return the next batch for the given member and mark it as in flight, or return
+     * {@code null} if nothing can be sent now.
+     */
     synchronized @Nullable Batch begin(MemberId target, long now) {
         if (!isReady(now)) {
             return null;
         }
         if (!this.handed.isEmpty() && !target.equals(this.at)) {
-            hold("calls before it wait for their answers from " + this.at, now);
+            hold("earlier calls are awaiting a response from " + this.at, now);
             return null;
         }
         Map<Long, OutgoingCall> calls = new TreeMap<>();
@@ -127,7 +140,10 @@ final class CallLane {
         return new Batch(target, this.underWay, this.round, calls);
     }
 
-    /** Nothing goes for a moment, for this reason. */
+    /**
+     * Suspend sending briefly. The reason is reported for calls that time out in the
+     * queue.
+     */
     synchronized void hold(String reason, long now) {
         this.held = reason;
         this.notBefore = now + PAUSE;
@@ -137,19 +153,19 @@ final class CallLane {
         if (this.underWay == batch) {
             this.underWay = 0;
             this.hops = 0;
-            // This view would keep the arguments of the batch reachable.
+            // Release the key set view, which would keep the batch's arguments reachable.
             this.numbersUnderWay = Set.of();
         }
     }
 
-    /** Whatever became of a call, those that were sent with it were taken. */
+    /** Treat any outcome of a call as an acknowledgment of its whole batch. */
     private void takenWith(long number) {
         if (this.numbersUnderWay.contains(number)) {
             taken(this.underWay);
         }
     }
 
-    /** These were not carried out: they are sent again. */
+    /** Requeue calls that the target member did not execute. */
     synchronized void returned(long batch, List<Long> returned, @Nullable Claim holder, String reason) {
         for (long number : returned) {
             OutgoingCall call = this.handed.remove(number);
@@ -179,14 +195,17 @@ final class CallLane {
         return this.handed.remove(number);
     }
 
-    /** Takes out what can wait no longer; answers how far each call got. */
+    /**
+     * Remove the calls that have timed out, and return each with a description of its
+     * progress.
+     */
     synchronized Map<OutgoingCall, String> expired(long now) {
         Map<OutgoingCall, String> expired = new LinkedHashMap<>();
         this.handed.values()
             .removeIf((call) -> call.isExpired(now)
-                    && expired.put(call, "handed to " + this.at + "; it was or may yet be carried out") == null);
+                    && expired.put(call, "sent to " + this.at + "; it may have been executed or may still be") == null);
         this.waiting.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call, "not carried out: " + this.held) == null);
+            .removeIf((call) -> call.isExpired(now) && expired.put(call, "not executed: " + this.held) == null);
         if (this.handed.isEmpty()) {
             this.underWay = 0;
         }
@@ -194,8 +213,8 @@ final class CallLane {
     }
 
     /**
-     * Takes out what was handed to a member that has been gone for a while: what it said
-     * before it left may still be on its way.
+     * Remove and return the calls that were sent to a member that has been down for some
+     * time. The delay lets responses arrive that the member sent before it left.
      */
     synchronized List<OutgoingCall> abandoned(Predicate<MemberId> here, long now) {
         if (this.handed.isEmpty() || this.at == null || here.test(this.at)) {
@@ -206,7 +225,7 @@ final class CallLane {
         return (now - this.goneSince < LAST_WORDS) ? List.of() : abandonAll();
     }
 
-    /** Takes out whatever was handed to anybody. */
+    /** Remove and return all calls that have been sent. */
     synchronized List<OutgoingCall> abandonAll() {
         List<OutgoingCall> abandoned = new ArrayList<>(this.handed.values());
         this.handed.clear();
@@ -214,7 +233,7 @@ final class CallLane {
         return abandoned;
     }
 
-    /** Takes out what was not handed to anybody. */
+    /** Remove and return all calls that have not been sent. */
     synchronized List<OutgoingCall> giveUp() {
         List<OutgoingCall> all = new ArrayList<>(this.waiting.values());
         this.waiting.clear();

@@ -17,8 +17,8 @@ import io.processhub.internal.child.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All calls of this member to children, until they are answered. What cannot go yet is
- * looked at every few milliseconds: {@link #sweep()}.
+ * Tracks this member's outgoing calls until they complete, in one {@link CallLane} per
+ * child. {@link #sweep()} periodically retries the calls that cannot be sent yet.
  */
 final class CallLanes implements CallReplies {
 
@@ -34,16 +34,16 @@ final class CallLanes implements CallReplies {
 
     private final Map<ChildKey, CallLane> lanes = new ConcurrentHashMap<>();
 
-    /** What the registry says of children that are called and unknown here. */
+    /** Pending registry lookups for called children that are not in the local view. */
     private final Map<ChildKey, CompletableFuture<@Nullable ChildRecord>> unknown = new ConcurrentHashMap<>();
 
     private volatile @Nullable RuntimeException ended;
 
     /**
-     * Lanes of a member.
-     * @param sender hands a batch to its target, without blocking
-     * @param firstNumber calls and batches have greater numbers
-     * @param maxPendingBytes the size of all calls that may await a response
+     * Create an instance without calls.
+     * @param sender sends a batch to its target; must not block
+     * @param firstNumber the exclusive lower bound for call and batch numbers
+     * @param maxPendingBytes the maximum total size of the calls that await a response
      */
     CallLanes(CallRoutes routes, Consumer<CallLane.Batch> sender, long firstNumber, long maxPendingBytes) {
         this.maxPendingBytes = maxPendingBytes;
@@ -70,8 +70,8 @@ final class CallLanes implements CallReplies {
     }
 
     /**
-     * Bound the calls that pile up while their child is moving or unreachable. One child
-     * may use half of the limit, and one call to each child always fits.
+     * Limit the calls that accumulate while their child is moving or unreachable. One
+     * child may use half of the limit, and one call to each child is always accepted.
      */
     private boolean reserve(CallLane lane, OutgoingCall call) {
         long size = call.size();
@@ -117,7 +117,7 @@ final class CallLanes implements CallReplies {
     private void askRegistry(ChildKey key, CallLane lane, long now) {
         CompletableFuture<@Nullable ChildRecord> answer = this.unknown.computeIfAbsent(key,
                 (unknownKey) -> this.routes.registry().apply(unknownKey).toCompletableFuture());
-        lane.hold("this member does not know the child, and the registry has not answered", now);
+        lane.hold("the child is not in this member's view, and the registry has not responded", now);
         if (!answer.isDone()) {
             return;
         }
@@ -138,14 +138,16 @@ final class CallLanes implements CallReplies {
         return this.lanes.isEmpty();
     }
 
-    /** Goes on with what was held, and gives up what can wait no longer. */
+    /**
+     * Retry delayed calls, and fail those that have timed out or whose target is down.
+     */
     void sweep() {
         long now = System.nanoTime();
         this.lanes.forEach((key, lane) -> {
             lane.abandoned(this.routes::isHere, now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
-                        "the member that the call was handed to is gone; it was carried out or not"));
-            lane.expired(now).forEach((call, how) -> call.fail(timeout(), "no answer in time; the call was " + how));
+                        "the member that received the call is down; the call may or may not have been executed"));
+            lane.expired(now).forEach((call, how) -> call.fail(timeout(), "timed out waiting for a response; the call was " + how));
             go(key, lane);
             release(key);
         });
@@ -161,7 +163,7 @@ final class CallLanes implements CallReplies {
         }
     }
 
-    /** Ends all calls, those that are yet to come too: nobody answers them any more. */
+    /** Fail all current and future calls, because the hub has stopped. */
     void failAll(RuntimeException reason) {
         this.ended = reason;
         this.lanes.values().forEach((lane) -> {
@@ -179,7 +181,7 @@ final class CallLanes implements CallReplies {
         }
     }
 
-    /** Sends what has waited for the member to take what came before. */
+    /** Send the calls that were waiting for the previous batch to be acknowledged. */
     void resume(ChildKey key) {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {

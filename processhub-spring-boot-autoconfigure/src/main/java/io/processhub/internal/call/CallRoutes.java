@@ -15,41 +15,40 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a call should go, as far as this member knows.
- *
+ * Determines the target member of a call from this member's view of the registry.
  * @param self this member
- * @param members who is here
- * @param quorum whether this member is not partitioned
- * @param registry reads a row where it is kept: news of a start may be slower than
- * whoever speaks of it
+ * @param members supplies the current members
+ * @param quorum whether this member has a quorum
+ * @param registry reads a record from the registry map, because a caller may learn of a
+ * new child before the local view does
  */
 public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry) {
 
-    /** Where a call should go. */
+    /** The result of routing a call. */
     sealed interface Route {
 
-        /** To this member. */
+        /** Send the call to the given member. */
         record To(MemberId member) implements Route {
         }
 
-        /** Nowhere for the moment. */
+        /** Delay the call, because no member can accept it yet. */
         record Held(String reason) implements Route {
         }
 
-        /** Nowhere until someone acts. */
+        /** Fail the call, because the child is parked. */
         record Parked(String reason) implements Route {
         }
 
-        /** This member knows of no such child. */
+        /** The child is not in the local view. */
         record Unknown() implements Route {
         }
 
     }
 
     /**
-     * Route to a child.
-     * @param hint who has the child according to another member, null if nobody said so
+     * Find the route to a child.
+     * @param hint the child's claim according to another member, or {@code null}
      */
     Route find(ChildKey key, @Nullable Claim hint) {
         ChildRecord row = this.view.row(key);
@@ -61,20 +60,20 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
         }
         Claim active = row.active().orElse(null);
         if (active == null) {
-            return new Route.Held("it waits for a member that can run it");
+            return new Route.Held("the child is waiting for a member that can run it");
         }
         if (active.state() == Claim.State.FAILED) {
-            return new Route.Parked("it stays down, " + active.error());
+            return new Route.Parked("the child is parked: " + active.error());
         }
         return to(active);
     }
 
-    /** Whether a child runs here, as far as this member knows. */
+    /** Return whether the local view shows the child on this member. */
     boolean isNear(ChildKey key) {
         return find(key, null) instanceof Route.To to && to.member().equals(this.self);
     }
 
-    /** Members that have a replica of a child, the eldest claim first. */
+    /** Return the members that hold a replica of the child, oldest claim first. */
     List<MemberId> replicas(ChildKey key) {
         ChildRecord row = this.view.row(key);
         return (row == null || row.isRemoved()) ? List.of() : row.claims().stream().map(Claim::member).toList();
@@ -82,14 +81,16 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
 
     private Route to(Claim claim) {
         return isHere(claim.member()) ? new Route.To(claim.member())
-                : new Route.Held(claim.member() + " had it and is gone, and nobody has taken it over yet");
+                : new Route.Held("the child's member " + claim.member() + " is down, and no other member has taken over yet");
     }
 
     boolean isHere(MemberId member) {
         return member.equals(this.self) || node(member) != null;
     }
 
-    /** Where messages to a member go, null if it is not here. */
+    /**
+     * Return the cluster node of a member, or {@code null} if it is not a current member.
+     */
     @Nullable String node(MemberId id) {
         for (Member member : this.members.get()) {
             if (member.id().equals(id)) {

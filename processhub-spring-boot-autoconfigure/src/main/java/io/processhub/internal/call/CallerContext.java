@@ -15,15 +15,15 @@ import org.slf4j.MDC;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives the methods of a child what the thread of their caller knows, beside what an
- * observer makes of the call: the context of its log, and what Micrometer's context
- * propagation carries. Text travels to other members, other objects stay in their JVM.
- *
- * @param observer watches the calls
+ * A {@link ChildObserver} decorator that propagates the caller's thread context to the
+ * child's method: the MDC, values registered with Micrometer Context Propagation and,
+ * optionally, the authentication. Strings are also sent to other members; other objects
+ * are available only within the caller's JVM.
+ * @param observer the delegate
  * @param authenticates whether the caller's name and authorities are propagated
- * @param here objects of calls that were made in this JVM and have no answer yet
- * @param id of this one among those of all members
- * @param calls have had objects so far
+ * @param here the context objects of the incomplete calls that were made in this JVM
+ * @param id distinguishes this instance's calls from those of other members
+ * @param calls the counter that generates the keys of {@code here}
  */
 public record CallerContext(ChildObserver observer, boolean authenticates, Map<String, Map<Object, Object>> here,
         UUID id, AtomicLong calls) implements ChildObserver {
@@ -105,7 +105,7 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
         if (this.authenticates) {
             CallerAuthentication.apply(context);
         }
-        // last, since it may have a trace of its own for the log
+        // Invoke the delegate last, because it may put its own trace IDs into the MDC.
         return this.observer.handle(hubId, spec, method, context);
     }
 

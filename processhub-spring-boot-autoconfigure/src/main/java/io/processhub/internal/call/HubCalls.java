@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import tools.jackson.core.JacksonException;
 
-/** Calls from this member to children, and from all members to the children here. */
+/**
+ * The entry point for a hub's calls: sends this member's calls to children, and receives
+ * other members' calls to local children.
+ */
 public final class HubCalls implements ChildClient.Caller {
 
     private static final Logger log = EscapingLogger.of(HubCalls.class);
@@ -50,7 +53,7 @@ public final class HubCalls implements ChildClient.Caller {
 
     private static final Type[] MESSAGE = { Object.class };
 
-    /** How long a state may be on its way to the copy of a child that stays. */
+    /** The timeout for merging a duplicate's state into the surviving instance. */
     private static final Duration MERGING = Duration.ofSeconds(30);
 
     private static final ChildClient.Signature MERGE = new ChildClient.Signature(ChildMethods.MERGE,
@@ -74,7 +77,9 @@ public final class HubCalls implements ChildClient.Caller {
 
     private final ReplicaCalls replicas;
 
-    /** Batches of others that were taken, and may have no answer yet. */
+    /**
+     * Batches from other members that were accepted and may still need an acknowledgment.
+     */
     private final Queue<RemoteReplies> owing = new ConcurrentLinkedQueue<>();
 
     private final ScheduledThreadPoolExecutor sweeper;
@@ -82,12 +87,12 @@ public final class HubCalls implements ChildClient.Caller {
     private final AtomicBoolean looking = new AtomicBoolean();
 
     /**
-     * Calls of a hub that has not started yet.
-     * @param executor runs what callers do with their results
-     * @param gate throws if the hub takes no calls
-     * @param observer watches the calls of this member
-     * @param firstNumber calls and batches have greater numbers
-     * @param maxPendingBytes the size of all calls from this member that may await a
+     * Create an instance for a hub that has not started yet.
+     * @param executor runs the callers' completion callbacks
+     * @param gate throws an exception if the hub does not accept calls
+     * @param observer observes this member's outgoing calls
+     * @param firstNumber the exclusive lower bound for call and batch numbers
+     * @param maxPendingBytes the maximum total size of the outgoing calls that await a
      * response
      */
     public HubCalls(String hubId, CallRoutes routes, IncomingCalls incoming, Cluster cluster, Executor executor,
@@ -105,7 +110,10 @@ public final class HubCalls implements ChildClient.Caller {
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** There are calls to look at again soon. Nobody looks while there are none. */
+    /**
+     * Schedule a sweep unless one is already scheduled. Sweeps run only while calls are
+     * pending.
+     */
     private void lookSoon() {
         if (!this.looking.getAndSet(true)) {
             this.sweeper.schedule(this::look, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -118,7 +126,7 @@ public final class HubCalls implements ChildClient.Caller {
             sweep();
         }
         catch (RuntimeException | Error ex) {
-            log.error("calls to children could not be looked at; done again", ex);
+            log.error("Failed to process pending child calls; will retry.", ex);
         }
         if (!this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.owing.isEmpty()) {
             lookSoon();
@@ -143,7 +151,7 @@ public final class HubCalls implements ChildClient.Caller {
         this.sweeper.shutdownNow();
     }
 
-    /** Whoever waits for the answer to a call, or a batch, of this number. */
+    /** Return the recipient of replies for the given call or batch number. */
     private CallReplies waitingFor(long number) {
         return (number < 0) ? this.replicas : this.lanes;
     }
@@ -167,7 +175,7 @@ public final class HubCalls implements ChildClient.Caller {
         String here = this.routes.node(this.routes.self());
         if (target == null || here == null) {
             waitingFor(batch.number()).returned(key, batch.number(), List.copyOf(batch.calls().keySet()), null,
-                    batch.target() + " is gone");
+                    batch.target() + " is down");
             return;
         }
         long now = System.nanoTime();
@@ -177,19 +185,22 @@ public final class HubCalls implements ChildClient.Caller {
                 new CallMessage.Calls(this.routes.self(), here, key, batch.number(), batch.round(), calls));
     }
 
-    /** These calls have reached nobody: they are sent again. */
+    /**
+     * Handle calls that could not be delivered as if the target had returned them, so
+     * that they are retried.
+     */
     public void undelivered(CallMessage.Calls calls) {
         waitingFor(calls.batch()).returned(calls.key(), calls.batch(),
                 calls.calls().stream().map(CallMessage.Call::number).toList(), null,
-                "the hub has left the member that had it");
+                "the hub is no longer running on the child's previous member");
     }
 
-    /** Whether no member has sent calls for a while. */
+    /** Return whether no other member has sent calls recently. */
     public boolean isQuiet() {
         return this.incoming.isQuiet();
     }
 
-    /** Takes a message of another member. */
+    /** Handle a call message from another member. */
     public void receive(CallMessage message) {
         switch (message) {
             case CallMessage.Calls calls -> {
@@ -226,9 +237,7 @@ public final class HubCalls implements ChildClient.Caller {
         return new ChildClient.Signature(ChildMethods.RECEIVE, MESSAGE, reply);
     }
 
-    /**
-     * Asks each replica, in whatever role, as far as this member knows where they are.
-     */
+    /** Send a message to every replica in the local view, regardless of its role. */
     public <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(ChildKey key, Object message,
             Class<R> reply, Duration timeout) {
         this.gate.run();
@@ -244,12 +253,13 @@ public final class HubCalls implements ChildClient.Caller {
     }
 
     /**
-     * Offers the state of a child that ran twice to the copy that stays. Does not wait.
+     * Send a duplicate instance's state to the surviving instance for merging. Does not
+     * block.
      */
     public void merge(ChildKey key, byte[] state) {
         call(key, MERGE, new Object[] { state }, MERGING).whenComplete((merged, failure) -> {
             if (failure != null) {
-                log.warn("child {}: what its copy here knew was not merged: {}", key, FailureText.of(failure));
+                log.warn("Failed to merge the state of the duplicate instance of child {}; its state is lost: {}", key, FailureText.of(failure));
             }
         });
     }
@@ -282,13 +292,13 @@ public final class HubCalls implements ChildClient.Caller {
         }
         catch (JacksonException ex) {
             return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
-                    "child '" + key + "': the arguments cannot travel as JSON: " + ex.getOriginalMessage(), null));
+                    "child '" + key + "': the arguments cannot be sent as JSON: " + ex.getOriginalMessage(), null));
         }
     }
 
     /**
-     * Send a message of the deadlock detection past the lane and the mailbox of a child.
-     * @param replica the member to send it to; null for the active replica
+     * Send a deadlock detection message, bypassing the call queues on both members.
+     * @param replica the target member, or {@code null} for that of the active replica
      */
     private void sendControl(ChildKey key, @Nullable MemberId replica, String method, Map<String, String> context) {
         MemberId target = (replica == null && this.routes.find(key, null) instanceof CallRoutes.Route.To to)
@@ -297,13 +307,13 @@ public final class HubCalls implements ChildClient.Caller {
             IncomingArguments none = new IncomingArguments.Written("[]", this.incoming.json());
             hand(this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
                     System.nanoTime() + CONTROL_TIMEOUT.toNanos(), (_) -> {
-                        // Its result is of no interest; a lost probe is repeated.
+                        // Ignore the result, because a lost probe is sent again.
                     }, context)));
             lookSoon();
         }
     }
 
-    /** Sends to a node; those for the same node are equal. */
+    /** Sends messages to one node. Senders for the same node are equal. */
     private final class Sender implements Consumer<CallMessage> {
 
         private final String node;

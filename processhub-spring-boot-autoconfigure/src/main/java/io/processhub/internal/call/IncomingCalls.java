@@ -21,13 +21,13 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes calls for the children that run on this member, and sends back those for others,
- * with the name of who has them. Whoever calls may be mistaken about where a child runs;
- * only this member knows what runs here. Safe for many threads, never blocks.
+ * Delivers calls to the mailboxes of local children. A caller's view may be out of date,
+ * so calls to a child that does not run on this member are returned together with the
+ * child's current holder. This class is thread-safe and never blocks.
  */
 public final class IncomingCalls {
 
-    /** Batches are on their way for less time than this. */
+    /** An upper bound for the time that a batch can be in flight. */
     private static final Duration LONGEST_JOURNEY = Duration.ofMinutes(2);
 
     private static final Duration QUIET = Duration.ofMillis(100);
@@ -40,12 +40,14 @@ public final class IncomingCalls {
 
     private final ValueJson json;
 
-    /** Callers whose calls came back, until they call again knowing it. */
+    /**
+     * A barrier for each caller whose calls were returned, until it calls again in a
+     * newer round.
+     */
     private final Map<Caller, Barrier> barriers = new ConcurrentHashMap<>();
 
     private volatile long lastHeard = System.nanoTime() - QUIET.toNanos();
 
-    /** Desk of a member. */
     public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes, ValueJson json) {
         this.json = json;
         this.self = self;
@@ -53,13 +55,14 @@ public final class IncomingCalls {
         this.mailboxes = mailboxes;
     }
 
-    /** Mailboxes of the children here. */
+    /** Looks up the mailboxes of local children. */
     @FunctionalInterface
     public interface Mailboxes {
 
         /**
-         * The mailbox of a child; null if it does not run here.
-         * @param standingBy whether a replica that only stands by is meant too
+         * Return a child's mailbox, or {@code null} if the child does not run on this
+         * member.
+         * @param standingBy whether to include a standby replica
          */
         @Nullable ChildMailbox find(ChildKey key, boolean standingBy);
 
@@ -69,23 +72,24 @@ public final class IncomingCalls {
     }
 
     /**
-     * Calls of this round and older ones must not overtake those that came back: their
-     * caller did not know that when it sent them.
+     * Rejects calls of the given round and earlier rounds. The caller sent them before it
+     * knew that earlier calls had been returned, so they could overtake the returned
+     * calls.
      */
     private record Barrier(long round, long since) {
     }
 
-    /** Whether no member has sent calls for a while. */
+    /** Return whether no other member has sent calls recently. */
     boolean isQuiet() {
         return System.nanoTime() - this.lastHeard >= QUIET.toNanos();
     }
 
-    /** How values of calls travel. */
+    /** Return the JSON codec for arguments and replies. */
     ValueJson json() {
         return this.json;
     }
 
-    /** Takes calls from another member. */
+    /** Handle a batch of calls from another member. */
     public void receive(CallMessage.Calls calls, CallReplies replies) {
         long now = System.nanoTime();
         this.lastHeard = now;
@@ -99,20 +103,22 @@ public final class IncomingCalls {
     }
 
     /**
-     * Takes calls of one caller for one child, in their order.
-     * @param batch negative if they are for the replica here, whatever its role
+     * Handle an ordered batch of calls from one caller to one child.
+     * @param batch the batch number, which is negative if the calls are for the local
+     * replica regardless of its role
      */
     public void receive(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,
             CallReplies replies) {
         Caller from = new Caller(caller, key);
         ChildMailbox mailbox = this.mailboxes.find(key, batch < 0);
-        // after the mailbox: calls come back from one before the next one is there
+        // Read the barrier after the mailbox: an old mailbox returns its calls, and so
+        // sets the barrier, before the next mailbox exists.
         Barrier barrier = this.barriers.get(from);
         if (mailbox != null && batch < 0 && calls.getFirst().isControl()) {
             calls.forEach(mailbox::control);
         }
         else if (batch > 0 && barrier != null && round <= barrier.round()) {
-            replies.returned(key, batch, numbers(calls), holder(key), "calls before it have come back");
+            replies.returned(key, batch, numbers(calls), holder(key), "earlier calls were returned and must be sent again first");
         }
         else if (mailbox != null && mailbox.offer(calls)) {
             forget(from, barrier);
@@ -123,7 +129,7 @@ public final class IncomingCalls {
         }
     }
 
-    /** Sends calls back that were taken, and not carried out. */
+    /** Return accepted calls that were not executed to their callers. */
     public void giveBack(List<IncomingCall> calls) {
         Map<CallReplies, List<IncomingCall>> byCaller = new LinkedHashMap<>();
         for (IncomingCall call : calls) {
@@ -133,7 +139,7 @@ public final class IncomingCalls {
         }
         byCaller.forEach((replies, some) -> {
             ChildKey key = some.getFirst().key();
-            replies.returned(key, 0, numbers(some), holder(key), "it was stopped or has failed");
+            replies.returned(key, 0, numbers(some), holder(key), "the child was stopped or has failed");
         });
     }
 
@@ -143,7 +149,7 @@ public final class IncomingCalls {
         }
     }
 
-    /** Forgets callers that have not called again. */
+    /** Evict the expired barriers of callers that have not called again. */
     void forget() {
         long longAgo = System.nanoTime() - LONGEST_JOURNEY.toNanos();
         this.barriers.values().removeIf((barrier) -> barrier.since() - longAgo < 0);
@@ -163,9 +169,9 @@ public final class IncomingCalls {
         ChildRecord row = this.view.row(key);
         Claim claim = (row == null) ? null : row.claimOf(this.self);
         if (claim == null) {
-            return "it does not run on " + this.self;
+            return "the child is not running on " + this.self;
         }
-        return "it is " + claim.state() + " on " + this.self
+        return "the child is " + claim.state() + " on " + this.self
                 + ((claim.error() != null) ? ", last error " + claim.error() : "");
     }
 

@@ -10,15 +10,22 @@ import io.micrometer.context.ThreadLocalAccessor;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
-/** What Micrometer's context propagation knows of a thread; only if it is there. */
+/**
+ * Captures and restores thread-local values through Micrometer Context Propagation. Must
+ * be used only if that library is on the classpath.
+ */
 final class PropagatedValues {
 
-    /** Travels as a trace: an observation belongs to the thread that has begun it. */
+    /**
+     * Excluded because an observation belongs to the thread that started it. It is
+     * propagated as trace context instead.
+     */
     private static final String OBSERVATION = "micrometer.observation";
 
     /**
-     * Part of the keys of Spring Security's accessors. Its context holds credentials, and
-     * {@link CallerAuthentication} replaces it for local and remote calls alike.
+     * Matches the keys of Spring Security's accessors, which are excluded because the
+     * security context holds credentials. {@link CallerAuthentication} replaces them for
+     * local and remote calls alike.
      */
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContext";
 
@@ -32,7 +39,7 @@ final class PropagatedValues {
     private PropagatedValues() {
     }
 
-    /** Values of this thread by their keys. */
+    /** Return the current thread's values by accessor key. */
     static Map<Object, Object> capture() {
         Map<Object, Object> values = new HashMap<>();
         for (ThreadLocalAccessor<?> accessor : ContextRegistry.getInstance().getThreadLocalAccessors()) {
@@ -51,7 +58,7 @@ final class PropagatedValues {
         return values;
     }
 
-    /** Give these values to the current thread, which executes only one call. */
+    /** Set the given values on the current thread, which executes only one call. */
     static void set(Map<Object, Object> values) {
         if (!values.isEmpty()) {
             for (ThreadLocalAccessor<?> accessor : ContextRegistry.getInstance().getThreadLocalAccessors()) {
@@ -63,7 +70,10 @@ final class PropagatedValues {
         }
     }
 
-    /** What was captured under a key has the type of whoever reads that key. */
+    /**
+     * Set a value. The cast is safe because the value was captured under the accessor's
+     * key.
+     */
     @SuppressWarnings("unchecked")
     private static <V> void set(ThreadLocalAccessor<V> accessor, Object value) {
         accessor.setValue((V) value);

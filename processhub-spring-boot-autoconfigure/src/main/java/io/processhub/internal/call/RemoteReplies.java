@@ -13,9 +13,9 @@ import io.processhub.internal.protocol.CallMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends replies to the member that sent a batch of calls. An answer to one of them says
- * that the child has taken them all, so a receipt is sent only if none comes soon. Those
- * for the same member are equal.
+ * Sends replies to the member that sent a batch of calls. A response to any call
+ * implicitly acknowledges the whole batch, so an explicit acknowledgment is sent only if
+ * no response follows soon. Instances for the same member are equal.
  */
 final class RemoteReplies implements CallReplies {
 
@@ -30,9 +30,10 @@ final class RemoteReplies implements CallReplies {
     private CallMessage.@Nullable Taken receipt;
 
     /**
-     * Replies to a batch.
-     * @param owing gets those that owe a receipt
-     * @param json how replies travel
+     * Create an instance for one batch.
+     * @param owing the queue to which this instance adds itself if it defers an
+     * acknowledgment
+     * @param json the JSON codec for replies
      */
     RemoteReplies(Consumer<CallMessage> caller, Queue<RemoteReplies> owing, ValueJson json) {
         this.json = json;
@@ -64,7 +65,7 @@ final class RemoteReplies implements CallReplies {
         return owed;
     }
 
-    /** Sends the receipt if no answer has made it needless. */
+    /** Send the deferred acknowledgment, unless a response has made it unnecessary. */
     void acknowledge() {
         CallMessage.Taken owed = settle();
         if (owed != null) {

@@ -16,9 +16,9 @@ import io.processhub.internal.child.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to one replica each, whatever its role. They go to its member once, and do not
- * follow the child when it moves. Their numbers are negative, which tells them from those
- * of {@link CallLanes}.
+ * Tracks calls that are addressed to a specific replica, regardless of its role. Each is
+ * sent once and does not follow the child when it moves. These calls have negative
+ * numbers, which distinguish them from those of {@link CallLanes}.
  */
 final class ReplicaCalls implements CallReplies {
 
@@ -31,9 +31,10 @@ final class ReplicaCalls implements CallReplies {
     private volatile @Nullable RuntimeException ended;
 
     /**
-     * No calls yet.
-     * @param here whether a member is here
-     * @param firstNumber calls have numbers below its negative
+     * Create an instance without calls.
+     * @param here tests whether a member is currently in the hub
+     * @param firstNumber the exclusive lower bound for the absolute values of call
+     * numbers
      */
     ReplicaCalls(Predicate<MemberId> here, long firstNumber) {
         this.here = here;
@@ -43,7 +44,7 @@ final class ReplicaCalls implements CallReplies {
     private record Asked(MemberId member, OutgoingCall call) {
     }
 
-    /** Keeps a call until it is answered; answers what is to go to the member now. */
+    /** Track a call until it completes, and return the batch to send to the member. */
     CallLane.Batch add(MemberId member, OutgoingCall call) {
         long number = this.numbers.decrementAndGet();
         this.open.put(number, new Asked(member, call));
@@ -58,20 +59,20 @@ final class ReplicaCalls implements CallReplies {
         return this.open.isEmpty();
     }
 
-    /** Gives up what can wait no longer. */
+    /** Fail the calls that have timed out or whose target is down. */
     void sweep() {
         long now = System.nanoTime();
         this.open.forEach((number, asked) -> {
             if (asked.call().isExpired(now)) {
-                fail(number, Reason.TIMED_OUT, "no answer in time from " + asked.member());
+                fail(number, Reason.TIMED_OUT, "timed out waiting for a response from " + asked.member());
             }
             else if (!this.here.test(asked.member())) {
-                fail(number, Reason.MEMBER_GONE, asked.member() + " is gone; the call was carried out or not");
+                fail(number, Reason.MEMBER_GONE, asked.member() + " is down; the call may or may not have been executed");
             }
         });
     }
 
-    /** Ends all calls, those that are yet to come too. */
+    /** Fail all current and future calls. */
     void failAll(RuntimeException reason) {
         this.ended = reason;
         this.open.keySet().forEach((number) -> {
@@ -95,13 +96,13 @@ final class ReplicaCalls implements CallReplies {
 
     @Override
     public void taken(ChildKey key, long batch, boolean inTurn) {
-        // nothing waits for that
+        // Replica calls do not wait for acknowledgments.
     }
 
     @Override
     public void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason) {
         numbers
-            .forEach((number) -> fail(number, Reason.UNKNOWN_CHILD, "this replica did not take the call: " + reason));
+            .forEach((number) -> fail(number, Reason.UNKNOWN_CHILD, "the replica did not accept the call: " + reason));
     }
 
     @Override

@@ -1,45 +1,32 @@
 /**
- * <b>How does a call find its child?</b> It waits in the child's {@link CallLane} until
- * {@link CallRoutes} names a member: the one that has the active claim in this member's
- * view. {@link CallLanes} sends it there. If that member has given the child away, its
- * {@link IncomingCalls} returns the call and says who has it now. The call takes its old
- * place in the lane and follows that hint, if it is newer than the view: three times at
- * once, then after 20 ms. While no member has the child it waits, until its time limit is
- * over; if the registry has no such child, it fails.
+ * Routes calls to children and their responses back to the callers. Start with {@link
+ * HubCalls}.
  *
  * <p>
- * <b>On the side of the caller</b>
- * <ul>
- * <li>{@link HubCalls}: all calls of a hub</li>
- * <li>{@link CallRoutes}: where to</li>
- * <li>{@link CallLanes}, {@link CallLane}: calls to one child, in their order</li>
- * <li>{@link ReplicaCalls}: calls to each replica</li>
- * <li>{@link CallerContext}, {@link PropagatedValues}: what goes along: trace and log
- * context</li>
- * </ul>
+ * A call waits in the child's {@link CallLane} until this member's view shows a member
+ * with the active claim, and is then sent there. If the child has moved away, that member
+ * returns the call and names the new holder. The call is requeued at its original
+ * position, and follows the redirect if it is newer than the view. Up to three redirects
+ * are followed immediately, and further ones after 20 ms. While no member holds the
+ * child, the call waits until it times out. If the registry has no such child, the call
+ * fails.
  *
  * <p>
- * <b>On the side of the child</b>
+ * <b>Design decisions</b>
  * <ul>
- * <li>{@link IncomingCalls}: takes them to the mailbox of the child</li>
- * <li>{@link RemoteReplies}: sends answers back</li>
- * </ul>
- *
- * <p>
- * <b>Why it is so</b>
- * <ul>
- * <li>A call for a child that is elsewhere goes back to its caller, not on to the next
- * member: of a call that goes from hand to hand nobody could say whose death it did not
- * survive.</li>
- * <li>What was taken and not begun goes back when the child stops, and is sent again in
- * its place. What has begun is awaited before the claim goes on. A member that has sent
- * calls back refuses later ones until the caller shows that it knows, or a batch on its
- * way could overtake them.</li>
- * <li>Calls that a member had when it died fail, since nobody knows whether they were
- * carried out. A lost message costs its calls their time limit; they are not repeated for
- * the same reason.</li>
- * <li>Within a JVM calls take the same way. What somebody could change is copied, so that
- * a child does not behave otherwise because its caller is near.</li>
+ * <li>A misrouted call is returned to its caller rather than forwarded. Otherwise, the
+ * caller would not know which member has the call, and so could not tell whether a crash
+ * affected it.</li>
+ * <li>When a child stops, calls that have not started are returned and sent again in
+ * their original order. Running calls are awaited before the claim is transferred. A
+ * member that has returned calls rejects later calls from the same caller until the
+ * caller shows that it has received them, because a batch in flight could otherwise
+ * overtake them.</li>
+ * <li>Calls that a member had received when it died fail, because it is unknown whether
+ * they were executed. For the same reason, calls in a lost message time out instead of
+ * being retried.</li>
+ * <li>Calls within a JVM take the same path. Mutable values are copied, so that a child
+ * behaves the same for local and remote callers.</li>
  * </ul>
  */
 @NullMarked

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The claim under which an incarnation acts, until when, and the state that belongs to
- * it. The state is that of the only active replica: one that stands by has none, and is
- * given the newest one before it becomes active. Where all replicas are active, none has
- * any. Safe for many threads.
+ * Tracks the claim under which an incarnation runs, the time until which it may run, and
+ * the state that belongs to the claim.
+ * <p>
+ * Only a child with a single active replica has state. A standby has none, and receives
+ * the latest state before it is promoted. If all replicas are active, none has state.
+ * This class is thread-safe.
  */
 final class ActingClaim {
 
@@ -33,7 +35,7 @@ final class ActingClaim {
 
     private final long startId;
 
-    /** Claim under which it was started, which names it. */
+    /** The claim under which the incarnation was started, and which identifies it. */
     private final Claim start;
 
     private final ChildHost host;
@@ -42,18 +44,18 @@ final class ActingClaim {
 
     private final Consumer<Claim> followed;
 
-    /** Guards what the bean is given; held while the store is waited for. */
+    /** Guards passing state to the bean. Held while waiting for the state store. */
     private final Object lock = new Object();
 
     private volatile ChildState state;
 
-    /** The newest claim, perhaps not followed yet. */
+    /** The most recent claim, which may not have taken effect yet. */
     private Claim latest;
 
-    /** The claim under which the incarnation acts. */
+    /** The claim that is currently in effect. */
     private Claim acting;
 
-    /** Epoch to which the last limit belongs. */
+    /** The epoch to which {@link #limitedUntil} applies. */
     private long limitedEpoch;
 
     private @Nullable Instant limitedUntil;
@@ -68,9 +70,8 @@ final class ActingClaim {
     private boolean used;
 
     /**
-     * Claim of an incarnation whose bean is not built.
-     * @param followed told of another claim when the incarnation may act under it; must
-     * not block
+     * Create an instance for an incarnation whose bean has not been created yet.
+     * @param followed called with a new claim once it has taken effect; must not block
      */
     ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState activity, Consumer<Claim> followed) {
         this.spec = start.spec();
@@ -95,19 +96,18 @@ final class ActingClaim {
                     by));
     }
 
-    /** State of the claim under which the incarnation acts. */
+    /** Return the state that belongs to the claim in effect. */
     ChildState state() {
         return this.state;
     }
 
-    /** The claim under which the incarnation acts, or is to act as soon as it can. */
     private synchronized Claim latest() {
         return this.latest;
     }
 
     /**
-     * The incarnation may act until then only, if it acts under a claim with this epoch,
-     * or is about to.
+     * Set the time until which the incarnation may run. The limit applies only if the
+     * current or pending claim has the given epoch.
      */
     synchronized void limit(long epoch, @Nullable Instant until) {
         this.limitedEpoch = epoch;
@@ -116,7 +116,9 @@ final class ActingClaim {
     }
 
     /**
-     * Whoever is active may have been granted a later epoch already than it has heard of.
+     * Apply the last limit if it matches the claim. A limit for a later epoch also
+     * matches an active replica, which may be granted an epoch before it receives the
+     * claim.
      */
     private void limit(Claim claim) {
         boolean limited = this.limitedEpoch == claim.epoch()
@@ -125,8 +127,8 @@ final class ActingClaim {
     }
 
     /**
-     * Asks for the state that the bean will be given, if it is to have any.
-     * @return completed when {@link #begin} need not wait for it
+     * Start loading the bean's initial state, if the child is known to have state.
+     * @return a stage that completes when {@link #begin} no longer has to wait
      */
     CompletionStage<?> ask() {
         return (hasState(this.start) && this.host.types().surelyHasState(this.spec.type())) ? this.state.ask()
@@ -134,7 +136,7 @@ final class ActingClaim {
     }
 
     /**
-     * The bean is built: gives it its state, if it is the active replica.
+     * Restore the state of the newly created bean, if it is the active replica.
      * @throws InterruptedException if the child has to stop
      */
     void begin(ChildTypes.Instance built) throws InterruptedException {
@@ -155,7 +157,10 @@ final class ActingClaim {
         }
     }
 
-    /** It may have lost the active role while the store was waited for. */
+    /**
+     * Release the state if the claim changed while waiting for the store, because the
+     * replica may have lost the active role.
+     */
     private synchronized void standDownUnless(Claim claim) {
         if (this.latest != claim) {
             this.state.standDown();
@@ -167,8 +172,8 @@ final class ActingClaim {
     }
 
     /**
-     * Goes on under another claim, when it has the state that belongs to it. Does not
-     * wait. Whatever an earlier claim was waiting for is given up.
+     * Switch to another claim without blocking, and cancel any promotion in progress. If
+     * the new claim promotes a standby, it takes effect once the state has been loaded.
      */
     synchronized void follow(Claim claim) {
         limit(claim);
@@ -210,14 +215,14 @@ final class ActingClaim {
             }
         }
         catch (InterruptedException ex) {
-            log.debug("child {} is to be active no more, before it was", this.spec.key());
+            log.debug("Promotion of child {} was canceled before it completed.", this.spec.key());
         }
         catch (RuntimeException | Error ex) {
             if (isWanted(claim)) {
-                log.warn("child {} cannot become active with its state: it starts anew", this.spec.key(), ex);
+                log.warn("Child {} could not be promoted to the active replica with its state; restarting it.", this.spec.key(), ex);
                 this.activity.fence();
                 this.activity.stop();
-                // whoever ignores that has to be seen to
+                // Notify the coordinator, because the child may ignore the interrupt.
                 this.host.signals()
                     .accept(new CoordinatorInput.ChildFenced(this.spec.key(), this.start.epoch(),
                             this.start.incarnation()));
@@ -230,10 +235,10 @@ final class ActingClaim {
     }
 
     /**
-     * The newest state there is, given to the bean; whatever it remembers of an earlier
-     * claim is out of date.
-     * @throws InterruptedException if it need not be active any more
-     * @throws ChildStateException if it cannot be given the state
+     * Load the latest state into the bean. Any state that the bean holds from an earlier
+     * claim is stale.
+     * @throws InterruptedException if the promotion is canceled
+     * @throws ChildStateException if the state cannot be restored
      */
     private ChildState stateFor(Claim claim) throws InterruptedException {
         ChildTypes.Instance instance = this.built;
@@ -243,8 +248,7 @@ final class ActingClaim {
         ChildState next = stateUnder(claim);
         boolean given = next.begin(instance);
         if (!given && next.isKept() && this.used) {
-            throw new ChildStateException(this.spec.key(), "none was kept, and the bean has one from an earlier claim",
-                    null);
+            throw new ChildStateException(this.spec.key(), "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);
         }
         this.used = true;
         return next;
@@ -257,14 +261,18 @@ final class ActingClaim {
         }
     }
 
-    /** The child has to stop: it does not become active any more. */
+    /**
+     * Cancel any promotion in progress and prevent further ones, because the child has to
+     * stop.
+     */
     synchronized void interrupt() {
         this.over = true;
         supersede();
     }
 
     /**
-     * The child has returned: waits until its newest state is written, or may be late.
+     * Wait until the last checkpoint is written or the wait times out. Called after the
+     * child has returned.
      */
     void end() {
         interrupt();

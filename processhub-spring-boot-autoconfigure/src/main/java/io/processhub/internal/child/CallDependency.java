@@ -9,7 +9,10 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
-/** A call that a child has made and may wait for; an edge in the search for deadlocks. */
+/**
+ * A call that a child has made and may wait for. It forms an edge of the wait-for graph
+ * that is used for deadlock detection.
+ */
 public final class CallDependency {
 
     private final String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -22,7 +25,8 @@ public final class CallDependency {
             (thread, _) -> thread.beginWaiting(this));
 
     /**
-     * Sends a control call to the callee, past its queue, without awaiting a response.
+     * Sends a control call to the callee, bypassing its queue, without awaiting a
+     * response.
      */
     @FunctionalInterface
     public interface Transport {
@@ -44,7 +48,10 @@ public final class CallDependency {
         return this.call.key();
     }
 
-    /** Add the id by which the callee's mailbox recognizes the call. */
+    /**
+     * Return a copy of the context with the ID by which the callee's mailbox recognizes
+     * this call.
+     */
     Map<String, String> tag(Map<String, String> context) {
         Map<String, String> tagged = new HashMap<>(context);
         tagged.put(DeadlockProbe.CALL_ID, this.id);

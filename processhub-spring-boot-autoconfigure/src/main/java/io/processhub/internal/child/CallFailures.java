@@ -8,8 +8,8 @@ import io.processhub.internal.type.ChildMethods;
 import org.slf4j.Logger;
 
 /**
- * Logs what children throw in calls, where it happens: the caller, perhaps on another
- * member, is told the text only.
+ * Logs exceptions that children throw during calls. The stack trace is logged on the
+ * child's member, because the caller may be remote and receives only a description.
  */
 final class CallFailures {
 
@@ -27,10 +27,10 @@ final class CallFailures {
         }
         String what = method.equals(ChildMethods.RECEIVE) ? "a message" : method;
         try {
-            log.warn("child {} failed in a call, {}{}", key, what, more, thrown);
+            log.warn("Child {} threw an exception while handling {}{}", key, what, more, thrown);
         }
         catch (RuntimeException | Error unprintable) {
-            log.warn("child {} failed in a call, {}{}: {}", key, what, more, FailureText.withCauses(thrown));
+            log.warn("Child {} threw an exception while handling {}{}: {}", key, what, more, FailureText.withCauses(thrown));
         }
     }
 

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that wait for one child, bounded in number and size so that a child that
- * hangs cannot exhaust the heap. Not thread-safe; the mailbox guards it.
+ * The queue of pending calls to one child. It is bounded in count and size so that a
+ * blocked child cannot exhaust the heap. Not thread-safe; guarded by the {@link
+ * ChildMailbox}.
  */
 final class CallQueue {
 
@@ -33,7 +34,10 @@ final class CallQueue {
 
     }
 
-    /** Add a call; return why it is rejected, or null if it was added. */
+    /**
+     * Add a call to the queue.
+     * @return the reason for rejecting the call, or {@code null} if it was added
+     */
     @Nullable String offer(IncomingCall call) {
         dropExpired();
         if (this.entries.size() >= MAX_CALLS) {
@@ -51,9 +55,12 @@ final class CallQueue {
         return rejection;
     }
 
-    /** Count bytes against the limits; return why they do not fit, or null if they do. */
+    /**
+     * Count the given number of bytes against the queue size limits.
+     * @return the reason for rejecting the call, or {@code null} if the bytes fit
+     */
     @Nullable String reserve(long size) {
-        // One call always fits, so that a hanging child cannot block all the others.
+        // Always accept one call, so that a blocked child cannot starve all the others.
         if (this.bytes > 0) {
             ExecutionSettings limits = this.monitor.settings();
             if (this.bytes + size > limits.maxQueuedBytesPerChild()) {
@@ -78,7 +85,7 @@ final class CallQueue {
         this.monitor.queuedBytes().addAndGet(change);
     }
 
-    /** Remove and return the oldest call that has not expired, or null. */
+    /** Remove and return the oldest call that has not expired, or {@code null}. */
     @Nullable IncomingCall poll() {
         for (Entry entry = this.entries.poll(); entry != null; entry = this.entries.poll()) {
             count(-entry.bytes());
@@ -89,11 +96,11 @@ final class CallQueue {
         return null;
     }
 
-    /** Their callers have timed out and expect no response. */
+    /** Drop expired calls. Their callers have timed out and expect no response. */
     void dropExpired() {
         if (!this.entries.isEmpty() && System.nanoTime() - this.earliestDeadline >= 0) {
             remove(IncomingCall::isExpired);
-            // Rounded up, so that a steady stream of calls does not scan for each one.
+            // Wait 10 ms before the next scan, so that not every call triggers one.
             this.earliestDeadline = System.nanoTime() + 10_000_000;
         }
     }

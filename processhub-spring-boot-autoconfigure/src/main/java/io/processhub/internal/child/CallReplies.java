@@ -7,26 +7,27 @@ import io.processhub.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a caller hears what became of its calls. Must not block; may be called from any
- * thread.
+ * Callback that reports the progress and results of calls to their caller.
+ * Implementations may be invoked from any thread and must not block.
  */
 public interface CallReplies {
 
     /**
-     * The calls of a batch wait for the child.
-     * @param inTurn whether the child carries them out one after the other, so that
-     * nothing is lost if more come after the first answer only
+     * Acknowledge that the child's mailbox has accepted a batch of calls.
+     * @param inTurn whether the child executes calls sequentially, in which case the next
+     * batch can wait for the first response at no cost
      */
     void taken(ChildKey key, long batch, boolean inTurn);
 
     /**
-     * These calls were not carried out.
-     * @param batch that brought them, 0 if it was taken before
-     * @param holder who has the child, null if nobody is known to
+     * Hand calls that were not executed back to the caller.
+     * @param batch the batch that contained the calls, or 0 if it had already been
+     * accepted
+     * @param holder the child's current claim, or {@code null} if none is known
      */
     void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason);
 
-    /** A call was carried out, or has failed for good. */
+    /** Report that a call was executed or has failed permanently. */
     void answered(ChildKey key, long number, CallResult outcome);
 
 }

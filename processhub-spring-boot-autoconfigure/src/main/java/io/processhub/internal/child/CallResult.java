@@ -8,32 +8,33 @@ import io.processhub.internal.protocol.CallMessage;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/** What became of a call. */
+/** The outcome of a call to a child. */
 public sealed interface CallResult {
 
     /**
-     * A reply as JSON, or that it cannot be, or is too large.
-     * @param declared what the child says that it replies
-     * @param json how it travels
+     * Serialize a reply as JSON.
+     * @param declared the reply type that the child declares
+     * @return the serialized reply, or a failure if it is not serializable or is too
+     * large
      */
     static CallResult written(@Nullable Object value, Type declared, ValueJson json) {
         try {
             return new Written(json.sendable(json.write(value, declared)));
         }
         catch (JacksonException ex) {
-            return Failed.of(Reason.NOT_SERIALIZABLE, "its reply cannot travel as JSON: " + ex.getOriginalMessage());
+            return Failed.of(Reason.NOT_SERIALIZABLE, "the reply cannot be sent as JSON: " + ex.getOriginalMessage());
         }
     }
 
-    /** The child's reply, which caller and child may share. */
+    /** An immutable reply that is passed to the caller by reference. */
     record Shared(@Nullable Object value) implements CallResult {
     }
 
-    /** The child's reply as JSON. */
+    /** A reply that is serialized as JSON. */
     record Written(String json) implements CallResult {
     }
 
-    /** There is no reply. */
+    /** A call that failed without a reply. */
     record Failed(CallMessage.Failure failure) implements CallResult {
 
         public static Failed of(Reason reason, String text) {

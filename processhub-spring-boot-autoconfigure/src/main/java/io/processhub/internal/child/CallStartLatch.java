@@ -7,36 +7,42 @@ import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a child has come as far as to take calls: what it has set before it asks for
- * the first time whether it may go on, its methods may rely on. Some never ask, and are
- * ready after a while. Safe for many threads.
+ * Delays calls until a child's {@code run} method has initialized the child, so that
+ * called methods can rely on the fields that it sets.
+ * <p>
+ * A child counts as ready when it first checks {@code isActive()}, saves a checkpoint or
+ * sleeps through its context. Some children never do so, and count as ready after a
+ * timeout. This class is thread-safe.
  */
 final class CallStartLatch {
 
-    /** For children that do not ask whether they may go on. */
+    /** How long calls wait for a child that does not signal readiness. */
     private static final Duration LONGEST = Duration.ofSeconds(1);
 
-    /** The same, if it is known that those of this type do not. */
+    /** The shorter timeout for a child type that is known not to signal readiness. */
     private static final Duration LONGEST_IN_SILENCE = Duration.ofMillis(10);
 
     private @Nullable ChildMethods methods;
 
-    /** When it is ready at the latest, by {@link System#nanoTime()}; null if it is. */
+    /**
+     * The {@link System#nanoTime()} at which the wait ends, or {@code null} if the child
+     * is ready.
+     */
     private @Nullable Long readyBy;
 
     private boolean closed;
 
-    /** Spares a child that asks often the lock. */
+    /** Lets a child that checks frequently skip the lock. */
     private volatile boolean asked;
 
-    /** It is about to run. Before, calls wait for nothing. */
+    /** Arm the latch because the child is about to run. Until then, calls do not wait. */
     synchronized void expect(ChildMethods methods) {
         this.methods = methods;
         this.readyBy = System.nanoTime() + (methods.isSilent() ? LONGEST_IN_SILENCE : LONGEST).toNanos();
         this.asked = false;
     }
 
-    /** It asks whether it may go on. */
+    /** Signal that the child is ready. */
     void asks() {
         if (!this.asked) {
             this.asked = true;
@@ -52,7 +58,7 @@ final class CallStartLatch {
         notifyAll();
     }
 
-    /** Waits until it is ready, or has to end. */
+    /** Wait until the child is ready or the latch is closed. */
     synchronized void await() throws InterruptedException {
         while (this.readyBy != null && !this.closed) {
             long left = this.readyBy - System.nanoTime();
@@ -68,7 +74,7 @@ final class CallStartLatch {
         }
     }
 
-    /** It has to end: nobody waits any more. */
+    /** Release all waiting calls, because the child has to stop. */
     synchronized void close() {
         this.closed = true;
         notifyAll();

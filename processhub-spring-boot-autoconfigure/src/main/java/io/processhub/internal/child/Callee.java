@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * The bean of an incarnation as its calls see it, and the replies that it has promised.
- * Safe for many threads; no lock is held while the bean is called or anybody is told.
+ * Invokes calls on an incarnation's bean and tracks its pending asynchronous replies.
+ * This class is thread-safe, and holds no lock while it invokes the bean or a callback.
  */
 final class Callee {
 
@@ -31,12 +31,12 @@ final class Callee {
 
     private final Runnable promising;
 
-    /** Calls whose replies are futures that are not complete. */
+    /** Calls whose methods returned a future that has not completed yet. */
     private final Map<Object, IncomingCall> promised = new LinkedHashMap<>();
 
     /**
-     * Bean that is built.
-     * @param merging unites the state of the bean with another one
+     * Create an instance for the given bean.
+     * @param merging merges a serialized state into the bean's state
      * @param stopped whether an interrupt means that the child has to stop
      * @param promising called when a method has returned a future
      */
@@ -48,12 +48,15 @@ final class Callee {
         this.stopped = stopped;
     }
 
-    /** Whether calls are carried out beside each other. */
+    /** Return whether the bean accepts concurrent calls. */
     boolean isConcurrent() {
         return this.methods.isConcurrent();
     }
 
-    /** Answers what went wrong, null if nothing did. */
+    /**
+     * Execute a call and report its result to the caller.
+     * @return the exception that was thrown, or {@code null} if there was none
+     */
     @Nullable Throwable carryOut(IncomingCall call) {
         if (call.replies() instanceof LocalTask task) {
             return task.run(call.key(), this.bean);
@@ -77,7 +80,7 @@ final class Callee {
             return null;
         }
         catch (JacksonException ex) {
-            call.fail(Reason.NOT_SERIALIZABLE, "the arguments do not fit: " + ex.getOriginalMessage());
+            call.fail(Reason.NOT_SERIALIZABLE, "the arguments do not match the method's parameters: " + ex.getOriginalMessage());
             return ex;
         }
         catch (Throwable ex) {
@@ -98,7 +101,7 @@ final class Callee {
 
     private void failed(IncomingCall call, Throwable thrown) {
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
-            call.fail(Reason.CHILD_STOPPED, "it was stopped, and the call interrupted");
+            call.fail(Reason.CHILD_STOPPED, "the call was interrupted because the child was stopped");
         }
         else {
             call.threw(thrown);
@@ -106,7 +109,8 @@ final class Callee {
     }
 
     private void promise(IncomingCall call, CompletionStage<?> stage, Type declared) {
-        // The child may keep its future for ever; that must not keep the arguments.
+        // The child may retain its future indefinitely. Capture a token instead of the
+        // call, so that the future does not retain the arguments.
         Object token = new Object();
         synchronized (this) {
             this.promised.put(token, call);
@@ -131,20 +135,22 @@ final class Callee {
         return this.promised.remove(token);
     }
 
-    /** Forget the calls whose callers have timed out; return whether any are left. */
+    /**
+     * Drop pending replies whose callers have timed out, and return whether any remain.
+     */
     synchronized boolean dropExpiredPromises() {
         this.promised.values().removeIf(IncomingCall::isExpired);
         return !this.promised.isEmpty();
     }
 
-    /** The child has stopped: nobody keeps its promises. */
+    /** Fail all calls with a pending reply, because the child has stopped. */
     void failPromised() {
         List<IncomingCall> broken;
         synchronized (this) {
             broken = List.copyOf(this.promised.values());
             this.promised.clear();
         }
-        broken.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "it was stopped before its reply was complete"));
+        broken.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped before its reply was complete"));
     }
 
 }

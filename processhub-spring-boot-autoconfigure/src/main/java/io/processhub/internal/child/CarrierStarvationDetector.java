@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Children of a hub whose threads have not let go of their carriers for a while: they
- * compute without a pause, or are pinned. Each is named once in the log. Looks when it is
- * told to, by one thread; may be asked from any.
+ * Detects children whose virtual threads occupy a carrier thread for a long time, because
+ * they compute without blocking or are pinned. Each occurrence is logged once.
+ * <p>
+ * {@link #run()} must be called periodically by a single thread. {@link #found()} may be
+ * called from any thread.
  */
 final class CarrierStarvationDetector implements Runnable {
 
@@ -23,7 +25,9 @@ final class CarrierStarvationDetector implements Runnable {
 
     private static final long PATIENCE = Duration.ofSeconds(2).toNanos();
 
-    /** All threads are looked at so much less often than those under suspicion. */
+    /**
+     * The number of runs between scans of all threads. Suspects are checked on every run.
+     */
     private static final int LOOKS = 10;
 
     private final Consumer<BiConsumer<ChildKey, Thread>> threads;
@@ -31,8 +35,8 @@ final class CarrierStarvationDetector implements Runnable {
     private final Map<Thread, Suspect> suspects = new HashMap<>();
 
     /**
-     * Threads that ran at the last look. Most have ended by the next one, and finding
-     * their carriers is costly.
+     * Threads that were runnable in the last scan. Their carriers are looked up one run
+     * later, because the lookup is expensive and most threads have ended by then.
      */
     private final Map<Thread, ChildKey> seen = new HashMap<>();
 
@@ -41,8 +45,8 @@ final class CarrierStarvationDetector implements Runnable {
     private int looks;
 
     /**
-     * None yet.
-     * @param threads names all threads on which children of the hub run
+     * Create a detector.
+     * @param threads enumerates all threads that run the hub's children
      */
     CarrierStarvationDetector(Consumer<BiConsumer<ChildKey, Thread>> threads) {
         this.threads = threads;
@@ -51,7 +55,7 @@ final class CarrierStarvationDetector implements Runnable {
     private record Suspect(ChildKey key, String carrier, long since, @Nullable String stack) {
     }
 
-    /** Stacks of those that compute now, by their children. */
+    /** Return the stack traces of the children that currently occupy a carrier. */
     Map<ChildKey, String> found() {
         return this.found;
     }
@@ -64,7 +68,7 @@ final class CarrierStarvationDetector implements Runnable {
         this.seen.forEach((thread, key) -> suspect(key, thread, now));
         this.seen.clear();
         if (this.looks++ % LOOKS == 0 && !VirtualThreadSchedulerTuner.areIdle()) {
-            // who waits keeps its carrier only if it is pinned, which hardly ever happens
+            // A waiting thread occupies its carrier only if it is pinned, which is rare.
             boolean all = VirtualThreadSchedulerTuner.OF_JVM.areShort();
             this.threads.accept((key, thread) -> {
                 if ((all || thread.getState() == Thread.State.RUNNABLE) && !this.suspects.containsKey(thread)) {
@@ -94,16 +98,17 @@ final class CarrierStarvationDetector implements Runnable {
         }
         String stack = Incarnation.stack(thread);
         log.warn(
-                "child {} has computed for {} s without a pause, or waits in native code, and keeps one of the few threads"
-                        + " that run all virtual ones; others may have to wait. If it has to, let its type say so:"
-                        + " @HubProcess(computes = true)\n" + stack,
+                "Child {} has occupied a carrier thread for {} s because it is computing or blocked in native code,"
+                + " which may starve other virtual threads. If this is intended, run it on a platform thread with"
+                + " @HubProcess(computes = true).\n" + stack,
                 suspect.key(), Duration.ofNanos(now - suspect.since()).toSeconds());
         return new Suspect(suspect.key(), suspect.carrier(), suspect.since(), stack);
     }
 
     /**
-     * Thread of the machine on which a virtual one is at this moment; null if on none.
-     * Only its text says so.
+     * Return the name of the carrier on which a virtual thread is mounted, or {@code
+     * null} if it is not mounted. The JDK exposes this only through {@link
+     * Thread#toString()}.
      */
     private static @Nullable String carrier(Thread thread) {
         if (!thread.isVirtual() || !thread.isAlive()) {

@@ -18,17 +18,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Calls for one incarnation of a child: they wait until it has begun, are carried out one
- * at a time on a thread of their own (or all at once, see
- * {@link io.processhub.Concurrent}), and go back to their callers when the incarnation
- * has to stop. Each is carried out only while the incarnation is active. Safe for many
- * threads; no lock is held while anybody is told.
+ * Queues and executes the calls to one incarnation of a child.
+ * <p>
+ * Calls wait until the incarnation has started. Each then runs on its own thread, one at
+ * a time unless the child is {@link io.processhub.Concurrent}, and only while the
+ * incarnation is active. When the incarnation has to stop, calls that have not started
+ * are returned to their callers.
+ * <p>
+ * This class is thread-safe, and holds no lock while it invokes a callback.
  */
 public final class ChildMailbox {
 
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 
-    /** How long most calls take, in nanoseconds. */
+    /**
+     * The interval, in nanoseconds, at which running calls are checked while waiting for
+     * them. Most calls finish within it.
+     */
     private static final long MOMENT = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ChildThread main;
@@ -51,7 +57,7 @@ public final class ChildMailbox {
 
     private final CallStartLatch readiness = new CallStartLatch();
 
-    /** Null until the bean is built. */
+    /** The call target, or {@code null} until the bean has been created. */
     private @Nullable Callee callee;
 
     private boolean closed;
@@ -60,14 +66,14 @@ public final class ChildMailbox {
     private boolean monitored;
 
     /**
-     * Mailbox of an incarnation whose bean is not built yet.
-     * @param main the thread that builds and runs the bean
-     * @param threads on which calls are carried out
-     * @param active whether the incarnation may act; may wait for a moment
-     * @param restart replaces the incarnation; must not block
-     * @param merging unites the state of the bean with another one
-     * @param back takes calls that are not carried out, and must not block
-     * @param watching told of each call that begins; its answer hears of its end
+     * Create the mailbox of an incarnation whose bean has not been created yet.
+     * @param main the thread that creates and runs the bean
+     * @param threads creates the threads that execute calls
+     * @param active whether the incarnation is active; may block briefly
+     * @param restart restarts the incarnation; must not block
+     * @param merging merges a serialized state into the bean's state
+     * @param back receives calls that are not executed; must not block
+     * @param watching called when a call starts; returns a callback for its end
      */
     public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
             Consumer<byte[]> merging, Consumer<List<IncomingCall>> back,
@@ -84,8 +90,8 @@ public final class ChildMailbox {
     }
 
     /**
-     * Takes calls, and refuses those for which there is no room; answers false if the
-     * incarnation has ended or has to.
+     * Accept the given calls, failing any that exceed the queue limits.
+     * @return {@code false} if the incarnation is stopping or has ended
      */
     public boolean offer(List<IncomingCall> calls) {
         List<Runnable> rejections = new ArrayList<>(0);
@@ -104,11 +110,14 @@ public final class ChildMailbox {
         return true;
     }
 
-    /** Start or queue a call; return why it is rejected, or null. */
+    /**
+     * Start or queue a call.
+     * @return the reason for rejecting the call, or {@code null} if it was accepted
+     */
     private @Nullable String accept(IncomingCall call) {
         Callee opened = this.callee;
         if (opened != null && opened.isConcurrent()) {
-            // These calls wait on their own threads, where they occupy as much memory.
+            // Concurrent calls are not queued, but occupy as much memory while they run.
             long size = call.args().size();
             String rejection = this.waiting.reserve(size);
             if (rejection == null) {
@@ -159,7 +168,7 @@ public final class ChildMailbox {
         return this.waiting.remove((call) -> call.hasId(id));
     }
 
-    /** Pass a probe on through the threads that its last call has to wait for. */
+    /** Forward a probe through the threads that block its last call. */
     private void forward(DeadlockProbe probe) {
         String id = probe.hops().getLast().callId();
         DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
@@ -182,36 +191,41 @@ public final class ChildMailbox {
         }
     }
 
-    /** Return whether the incarnation has yet to finish its initialization or its end. */
+    /** Return whether the incarnation is still initializing or is stopping. */
     synchronized boolean waitsForMainThread() {
         return this.callee == null || this.closed;
     }
 
     /**
-     * Whether calls are carried out beside each other; false before the bean is built.
+     * Return whether calls are executed concurrently. Always {@code false} before the
+     * bean has been created.
      */
     public synchronized boolean isConcurrent() {
         return this.callee != null && this.callee.isConcurrent();
     }
 
-    /** The bean is built: calls may begin. */
+    /** Start executing calls on the given bean. */
     public synchronized void open(Object bean, ChildMethods methods) {
         this.callee = new Callee(bean, methods, this.merging, this::isClosed, this::monitor);
         go();
     }
 
-    /** The same, for a bean that is about to run: calls begin when it is ready. */
+    /**
+     * Open the mailbox for a bean whose {@code run} method is about to be invoked. Calls
+     * start once the child is ready.
+     * @see CallStartLatch
+     */
     void openSoon(Object bean, ChildMethods methods) {
         this.readiness.expect(methods);
         open(bean, methods);
     }
 
-    /** The child asks whether it may go on. */
+    /** Signal that the child is ready for calls. */
     void asks() {
         this.readiness.asks();
     }
 
-    /** Start the waiting calls whose turn has come. */
+    /** Start as many queued calls as may run now. */
     private void go() {
         Callee opened = this.callee;
         while (opened != null && !this.closed && (opened.isConcurrent() || this.running.isEmpty())) {
@@ -224,9 +238,9 @@ public final class ChildMailbox {
     }
 
     /**
-     * Each call gets a new thread, so that it cannot see the thread-local values of
-     * another.
-     * @param reserved the bytes to release when it ends
+     * Start a call on a new thread, so that it cannot see another call's thread-local
+     * values.
+     * @param reserved the number of bytes to release when the call ends
      */
     private void start(IncomingCall call, Callee opened, long reserved) {
         ChildThread identity = this.main.forCall(call, this);
@@ -304,7 +318,7 @@ public final class ChildMailbox {
         return this.closed;
     }
 
-    /** Gives back what has not begun; whatever comes from now on is refused. */
+    /** Reject further calls, and return those that have not started to their callers. */
     void close() {
         List<IncomingCall> unbegun = drain(null);
         if (!unbegun.isEmpty()) {
@@ -313,8 +327,8 @@ public final class ChildMailbox {
     }
 
     /**
-     * Closes, and waits until the calls that have begun have ended, for as long as that
-     * takes; they are interrupted when the grace is over or this thread is interrupted.
+     * Close the mailbox and wait indefinitely for running calls to end. The calls are
+     * interrupted when the grace period expires or the current thread is interrupted.
      */
     void end(Duration grace) {
         close();
@@ -351,7 +365,7 @@ public final class ChildMailbox {
         }
     }
 
-    /** Threads on which calls are being carried out. */
+    /** Apply an action to each thread that is executing a call. */
     synchronized void forEachThread(Consumer<Thread> action) {
         this.running.keySet().forEach(action);
     }
@@ -360,7 +374,9 @@ public final class ChildMailbox {
         this.running.keySet().forEach(Thread::interrupt);
     }
 
-    /** The claim must not go to anybody else while a call acts. */
+    /**
+     * Wait without a timeout, because the claim must not be released while a call runs.
+     */
     private synchronized void awaitQuiet() {
         while (!this.running.isEmpty()) {
             try {

@@ -7,55 +7,56 @@ import io.processhub.ChildSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches children being started, stopped and called. Called by the threads that do it,
- * which wait for it; what it throws is logged and changes nothing.
+ * Observes starts, stops and calls of children. Methods are invoked synchronously on the
+ * thread that performs the operation. Exceptions are logged and otherwise ignored.
  */
 public interface ChildObserver {
 
-    /** Watches nothing. */
+    /** An observer that does nothing. */
     ChildObserver NONE = (hubId, step, spec) -> null;
 
-    /** What happens to a child. */
+    /** A step in the lifecycle of a child. */
     enum Step {
 
-        /** Its bean is built. */
+        /** The creation of the child's bean. */
         START,
-        /** It was told to stop, and has not ended. */
+        /** The period from the stop request until the child has ended. */
         STOP
 
     }
 
     /**
-     * A step begins on this member; the answer hears when it has ended, perhaps on
-     * another thread. Null if nobody wants to know.
-     * @param hubId hub that the child belongs to
+     * Called when a lifecycle step begins on this member.
+     * @return a callback for the end of the step, which may be invoked on another thread,
+     * or {@code null} if the step is not observed
      */
     @Nullable Ending begin(String hubId, Step step, ChildSpec spec);
 
     /**
-     * A call is made on this member, by the thread that asks. Null if nobody wants to
-     * know; then it costs nothing more.
-     * @param method what is called
+     * Called on the calling thread when this member makes a call.
+     * @param method the name of the called method
+     * @return the context and callback for the call, or {@code null} if the call is not
+     * observed, which avoids any further overhead
      */
     default @Nullable Sending send(String hubId, ChildKey key, String method) {
         return null;
     }
 
     /**
-     * A call is carried out on this member; the answer hears on the same thread when the
-     * child has returned. Null if nobody wants to know.
-     * @param method what is called
-     * @param context what {@link #send} gave to the call, perhaps on another member
+     * Called when this member starts to execute a call.
+     * @param method the name of the called method
+     * @param context the context that {@link #send} attached, possibly on another member
+     * @return a callback that is invoked on the same thread when the method has returned,
+     * or {@code null} if the call is not observed
      */
     default @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
         return null;
     }
 
     /**
-     * A call that has been made.
-     *
-     * @param context travels with the call to whoever carries it out
-     * @param ending hears when it was answered, mostly on another thread
+     * An observed outgoing call.
+     * @param context entries to propagate to the member that executes the call
+     * @param ending invoked when the call completes, usually on another thread
      */
     record Sending(Map<String, String> context, Ending ending) {
 
@@ -65,10 +66,13 @@ public interface ChildObserver {
 
     }
 
-    /** Hears that something has ended, once. */
+    /** Callback that is invoked once when an observed operation ends. */
     interface Ending {
 
-        /** It has ended, well if {@code failure} is null. */
+        /**
+         * Report the end of the operation.
+         * @param failure the exception, or {@code null} if the operation succeeded
+         */
         void end(@Nullable Throwable failure);
 
     }

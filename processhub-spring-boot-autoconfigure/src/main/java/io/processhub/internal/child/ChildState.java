@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The state of one incarnation: with which it begins, what it keeps, what it hands over.
- * Does nothing for a bean that is no {@link Handover}; then the store is never touched.
+ * Restores, checkpoints and hands over the state of one incarnation. If the bean does not
+ * implement {@link Handover}, the state store is never accessed.
  */
 public final class ChildState {
 
@@ -37,7 +37,7 @@ public final class ChildState {
 
     private final LongConsumer superseded;
 
-    /** Asked for ahead of the bean. */
+    /** The state that was requested before the bean was created. */
     private @Nullable CompletionStage<StoredState> early;
 
     private volatile @Nullable Kept kept;
@@ -46,12 +46,14 @@ public final class ChildState {
 
     private volatile boolean refused;
 
-    /** While a state is handed over, and after the end, no other one is kept. */
+    /**
+     * Whether checkpoints are ignored, as they are during a handover and after the end.
+     */
     private volatile boolean sealed;
 
     /**
-     * State that is not known yet.
-     * @param superseded hears of the greater epoch under which it was opened, if it was
+     * Create an instance whose state has not been loaded yet.
+     * @param superseded called with the newer epoch if another claim has opened the state
      */
     public ChildState(StateClaim claim, Checkpoints checkpoints, ExecutionState activity, LongConsumer superseded) {
         this.superseded = superseded;
@@ -60,13 +62,13 @@ public final class ChildState {
         this.activity = activity;
     }
 
-    /** A bean that has state, and where that goes. */
+    /** A stateful bean and the writer of its checkpoints. */
     private record Kept(StatefulBean bean, CheckpointLane lane) {
     }
 
     /**
-     * Asks for the state before there is a bean, which then waits for it no more.
-     * @return completed when {@link #begin} need not wait
+     * Start loading the state before the bean is created.
+     * @return a stage that completes when {@link #begin} no longer has to wait
      */
     synchronized CompletionStage<?> ask() {
         this.early = this.checkpoints.store().open(this.claim);
@@ -80,10 +82,11 @@ public final class ChildState {
     }
 
     /**
-     * Gives the bean the newest state there is. Waits for the store as long as it takes.
-     * @return whether there was one
+     * Restore the latest state into the bean, waiting indefinitely for the store.
+     * @return whether a state was restored
      * @throws InterruptedException if the child has to stop
-     * @throws ChildStateException if the state cannot be read, or a later claim has it
+     * @throws ChildStateException if the state cannot be read or is owned by a newer
+     * claim
      */
     public boolean begin(ChildTypes.Instance built) throws InterruptedException {
         if (!(built.process() instanceof Handover<?> handover)) {
@@ -98,22 +101,19 @@ public final class ChildState {
         return newest != null && bean.restore(newest);
     }
 
-    /** Whether the bean was given the state of a claim with this epoch, and keeps it. */
+    /** Return whether the bean's state is persisted under the given epoch. */
     boolean isKeptUnder(long epoch) {
         return isKept() && this.claim.epoch() == epoch;
     }
 
-    /**
-     * The bean is not the active replica, or not the only one: what it wants to keep is
-     * ignored.
-     */
+    /** Ignore the bean's checkpoints, because it is not the only active replica. */
     void standBy(Object bean) {
         this.standingBy = bean instanceof Handover<?>;
     }
 
     /**
-     * The bean is not the active replica any more: what it wants to keep is ignored from
-     * now on, and it does not matter to it if its last state comes too late. Does not
+     * Ignore further checkpoints, because the bean is no longer the active replica. If
+     * the store rejects a write that is still pending, the child is not fenced. Does not
      * wait for the store.
      */
     void standDown() {
@@ -134,7 +134,7 @@ public final class ChildState {
         }
         if (opened.epoch() != this.claim.epoch() || opened.startId() != this.claim.startId()) {
             refused(opened.epoch());
-            throw new ChildStateException(this.claim.key(), "a claim with epoch " + opened.epoch() + " had it", null);
+            throw new ChildStateException(this.claim.key(), "owned by another claim with epoch " + opened.epoch(), null);
         }
         return opened;
     }
@@ -145,7 +145,7 @@ public final class ChildState {
         }
         catch (ExecutionException ex) {
             if (first) {
-                log.warn("child {} waits for its state: {}", this.claim.key(), FailureText.withRoot(ex));
+                log.warn("Child {} is waiting for its state, which could not be loaded; will retry: {}", this.claim.key(), FailureText.withRoot(ex));
             }
             return null;
         }
@@ -157,14 +157,15 @@ public final class ChildState {
         }
         this.refused = true;
         this.activity.fence();
-        log.warn("child {}: a claim with epoch {} has its state; it is inactive under epoch {}, and ends",
+        log.warn("Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance.",
                 this.claim.key(), by, this.claim.epoch());
         this.superseded.accept(by);
     }
 
     /**
-     * Keeps a state, see {@link io.processhub.ChildContext#checkpoint}.
-     * @throws ChildStateException if it cannot be kept
+     * Save a checkpoint asynchronously.
+     * @throws ChildStateException if the state cannot be saved
+     * @see io.processhub.ChildContext#checkpoint
      */
     public void checkpoint(Object state) {
         Kept used = this.kept;
@@ -173,10 +174,11 @@ public final class ChildState {
         }
         if (used == null) {
             throw new ChildStateException(this.claim.key(),
-                    "cannot be kept (expected: a child that implements " + Handover.class.getName() + ")", null);
+                    "cannot be saved (expected: a child that implements " + Handover.class.getName() + ")", null);
         }
         byte[] bytes = write(used.bean(), state);
-        // without an entitlement nothing is sent, but the child may go on here later
+        // Nothing is written without a valid lease. Queue the checkpoint anyway unless a
+        // newer claim owns the state, because the child may restart on this member.
         if (this.activity.isEntitled() || !this.refused) {
             keep(used.lane(), bytes);
         }
@@ -192,7 +194,7 @@ public final class ChildState {
         }
     }
 
-    /** Never after a state that was handed over. */
+    /** Queue a checkpoint, unless it would overwrite a state that was handed over. */
     private void keep(CheckpointLane lane, byte[] bytes) {
         synchronized (lane) {
             if (!this.sealed && !this.standingBy) {
@@ -201,12 +203,15 @@ public final class ChildState {
         }
     }
 
-    /** Whether there is any; false as long as the bean is not built. */
+    /**
+     * Return whether the bean's state is persisted. Always {@code false} before the bean
+     * has been created.
+     */
     boolean isKept() {
         return this.kept != null;
     }
 
-    /** Does what it can for the hand-over before the child is told to pause. */
+    /** Warm up the serializer before the child is paused for a handover. */
     void prepareHandOver() {
         Kept used = this.kept;
         if (used != null) {
@@ -214,22 +219,22 @@ public final class ChildState {
         }
     }
 
-    /** Whether there is nothing left to do before that. */
+    /** Return whether {@link #prepareHandOver()} has nothing left to do. */
     boolean isPreparedForHandOver() {
         Kept used = this.kept;
         return used == null || used.bean().isPrepared();
     }
 
-    /** Whether the child wants to be asked before it moves. */
+    /** Return whether the bean overrides {@link Handover#readyToMove()}. */
     boolean consents() {
         Kept used = this.kept;
         return used != null && used.bean().consents();
     }
 
     /**
-     * Whether the child agrees to move; asks it, if it wants that. What fails or is late
-     * does not agree.
-     * @return why not, null if it does
+     * Check whether the child is ready to move. An exception or timeout counts as not
+     * ready.
+     * @return the reason why the child cannot move, or {@code null} if it can
      */
     @Nullable String objection() throws InterruptedException {
         Kept used = this.kept;
@@ -237,8 +242,9 @@ public final class ChildState {
     }
 
     /**
-     * Exports the state and has it written, in the time there is.
-     * @return how large it was if it is written and backed up, or why it is not
+     * Export the state and wait until it is written and backed up, at most for {@link
+     * HandoverSettings#dataWait()}.
+     * @return the size of the state, or the reason for the failure
      * @throws InterruptedException if the child has to stop
      */
     HandedOver handOver() throws InterruptedException {
@@ -253,7 +259,7 @@ public final class ChildState {
             byte[] bytes = used.bean().export();
             done = used.lane().putAndAwait(bytes, limit().minusNanos(System.nanoTime() - begin));
             return new HandedOver(bytes.length,
-                    done ? null : "it was not written within " + limit().toMillis() + " ms");
+                    done ? null : "the state was not written within " + limit().toMillis() + " ms");
         }
         catch (ChildStateException ex) {
             return new HandedOver(0, String.valueOf(ex.getMessage()));
@@ -264,10 +270,10 @@ public final class ChildState {
     }
 
     /**
-     * What became of a state that was to be handed over.
-     *
-     * @param bytes its size, 0 if there is none
-     * @param problem why it could not be; null if it was
+     * The result of a handover.
+     * @param bytes the size of the state, or 0 if there is none
+     * @param problem the reason for the failure, or {@code null} if the handover
+     * succeeded
      */
     record HandedOver(int bytes, @Nullable String problem) {
     }
@@ -276,14 +282,14 @@ public final class ChildState {
         return this.checkpoints.handover().dataWait();
     }
 
-    /** Whether a later claim has the state. */
+    /** Return whether a newer claim owns the state. */
     boolean isRefused() {
         return this.refused;
     }
 
     /**
-     * Exports the state for the incarnation that stays, after a split in which the child
-     * ran twice; if the bean says how to unite two states.
+     * Export the state for the surviving instance after a network partition in which the
+     * child ran twice. Does nothing unless the bean overrides {@link Handover#merge}.
      */
     void offer(BiConsumer<ChildKey, byte[]> offers) {
         Kept used = this.kept;
@@ -296,33 +302,34 @@ public final class ChildState {
             offers.accept(this.claim.key(), used.bean().export());
         }
         catch (RuntimeException ex) {
-            log.warn("child {} ran here as well as elsewhere, and what it knows is lost: {}", this.claim.key(),
+            log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", this.claim.key(),
                     ex.getMessage());
         }
         catch (InterruptedException ex) {
-            log.warn("child {} ran here as well as elsewhere, and has to end at once: what it knows is lost",
+            log.warn("The duplicate instance of child {} was interrupted while exporting its state; its state is lost.",
                     this.claim.key());
         }
     }
 
     /**
-     * Unites the state of the bean with that of an incarnation that was stopped
-     * elsewhere, and keeps the result. Called like a method of the bean.
-     * @throws ChildStateException if the other state cannot be read, or the result cannot
-     * be kept
+     * Merge the state of a stopped duplicate instance into the bean, and checkpoint the
+     * result. Runs through the mailbox like any other call.
+     * @throws ChildStateException if the other state cannot be read or the result cannot
+     * be saved
      */
     void merge(byte[] theirs) {
         Kept used = this.kept;
         if (used == null) {
-            throw new ChildStateException(this.claim.key(), "there is none to merge another one with", null);
+            throw new ChildStateException(this.claim.key(), "this instance has no state to merge into", null);
         }
         checkpoint(used.bean().merge(theirs));
-        log.info("child {}: its state was united with that of its copy, which was stopped", this.claim.key());
+        log.info("Child {} merged the state of its stopped duplicate instance.", this.claim.key());
     }
 
     /**
-     * Waits until the newest state is written, for as long as it may take; what is not
-     * written then is kept for the next incarnation.
+     * Wait until the last checkpoint is written, at most for {@link
+     * HandoverSettings#dataWait()}. An unwritten checkpoint is retained for the next
+     * incarnation on this member.
      */
     public void end() {
         Kept used = this.kept;
@@ -330,13 +337,13 @@ public final class ChildState {
             return;
         }
         if (!used.lane().flush(limit())) {
-            log.warn("child {}: its last checkpoint is not written; it is lost unless the child starts here again",
+            log.warn("The last checkpoint of child {} was not written; it is lost unless the child restarts on this member.",
                     this.claim.key());
         }
         synchronized (used.lane()) {
             this.sealed = true;
         }
-        // it ends: what is left to do is not to be hurried
+        // Clear the interrupt so that it does not disturb the remaining cleanup.
         Thread.interrupted();
         this.checkpoints.leave(used.lane());
     }

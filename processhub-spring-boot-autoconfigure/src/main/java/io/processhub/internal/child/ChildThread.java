@@ -9,14 +9,15 @@ import io.processhub.ProcessHubException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that runs code of a child, either its lifecycle and {@code run} method or one
- * call, and the call that it is waiting for.
+ * Represents a thread that runs a child's code, and tracks the outgoing call that the
+ * thread is waiting for. It is either the main thread, which runs the lifecycle callbacks
+ * and the {@code run} method, or the thread of one incoming call.
  */
 public final class ChildThread {
 
     private static final ThreadLocal<@Nullable ChildThread> CURRENT = new ThreadLocal<>();
 
-    /** Runs of the monitor between two probes, after the first few. */
+    /** The number of monitor runs between two probes, after the first few probes. */
     private static final int PROBE_INTERVAL = 5;
 
     private final ExecutionMonitor monitor;
@@ -48,17 +49,23 @@ public final class ChildThread {
         return thread;
     }
 
-    /** Return the current thread, or null if it runs no child. */
+    /**
+     * Return the instance for the current thread, or {@code null} if the thread does not
+     * run a child's code.
+     */
     static @Nullable ChildThread current() {
         return CURRENT.get();
     }
 
-    /** Return whether the current thread runs code of a child. */
+    /** Return whether the current thread runs a child's code. */
     public static boolean isCurrent() {
         return current() != null;
     }
 
-    /** Mark the current thread as this one, or as one that this one is waiting for. */
+    /**
+     * Bind this instance to the current thread, which is either the thread that it
+     * represents or a helper thread that the represented thread waits for.
+     */
     void enter() {
         CURRENT.set(this);
     }
@@ -93,7 +100,10 @@ public final class ChildThread {
         this.monitor.waiting().remove(this);
     }
 
-    /** Most calls return before the second check, and so cost no probe. */
+    /**
+     * Send a deadlock probe if one is due. The first check sends none, because most calls
+     * return before the second.
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     void checkForDeadlock() {
         int check = ++this.checks;
@@ -112,11 +122,11 @@ public final class ChildThread {
 
     /**
      * Guard the result of an operation that completes only after some children have
-     * ended. If the current thread belongs to one of them, waiting for the result fails
-     * at once. The operation itself continues.
+     * ended. If the current thread belongs to one of those children, waiting for the
+     * result fails immediately instead of deadlocking. The operation itself continues.
      * @param hub the monitor of the hub that executes the operation
      * @param ending selects the children that have to end
-     * @param operation its name, for the error message
+     * @param operation the name of the operation, for the error message
      */
     public static <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
             ExecutionMonitor hub, Predicate<ChildKey> ending, String operation) {

@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Starts and stops incarnations as the coordinator says, and watches those that do not
- * end.
+ * Starts and stops incarnations on behalf of the coordinator, and reports children that
+ * do not end within their grace period.
  */
 public final class ChildThreads {
 
     private static final Logger log = EscapingLogger.of(ChildThreads.class);
 
-    /** How long most children take to end. */
+    /**
+     * The delay before a stopping child is first checked. Most children end within it.
+     */
     private static final Duration MOMENT = Duration.ofMillis(100);
 
     private static final Duration RECHECK = Duration.ofMillis(500);
@@ -45,7 +47,7 @@ public final class ChildThreads {
 
     private final Map<ChildKey, Incarnation> running = new ConcurrentHashMap<>();
 
-    /** Those of them that were told to stop, and whose grace is over. */
+    /** The children that are still running after their grace period. */
     private final Set<ChildKey> stuck = ConcurrentHashMap.newKeySet();
 
     private final ScheduledThreadPoolExecutor watch;
@@ -67,12 +69,12 @@ public final class ChildThreads {
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + host.hubId() + "-watch"));
     }
 
-    /** Builds the bean of a child that is about to come here. */
+    /** Create a child's bean in advance of its migration to this member. */
     public void prepare(Effect.PrepareChild prepare) {
         this.preparations.prepare(prepare.spec());
     }
 
-    /** A child that was prepared does not come. */
+    /** Destroy the prepared bean of a child whose migration was canceled. */
     public void discard(ChildKey key) {
         this.preparations.discard(key);
     }
@@ -89,11 +91,11 @@ public final class ChildThreads {
                     start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
             throw ex;
         }
-        log.debug("child {} started, epoch {}, start {}", start.spec().key(), start.claim().epoch(),
+        log.debug("Started child {} (epoch {}, incarnation {}).", start.spec().key(), start.claim().epoch(),
                 start.claim().incarnation());
     }
 
-    /** Called on the child's own thread. */
+    /** Pass a signal to the coordinator. Usually called on the child's own thread. */
     private void hear(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
             this.running.remove(exited.key());
@@ -114,11 +116,14 @@ public final class ChildThreads {
         Incarnation incarnation = find(change.key(), change.epoch(), change.incarnation());
         if (incarnation != null) {
             incarnation.claim().follow(change.claim());
-            log.debug("child {} is {} now, epoch {}", change.key(), change.claim().role(), change.claim().epoch());
+            log.debug("Child {} is now {} (epoch {}).", change.key(), change.claim().role(), change.claim().epoch());
         }
     }
 
-    /** Has the state of an incarnation offered to the one that stays, when it ends. */
+    /**
+     * Arrange for a duplicate incarnation to offer its state to the surviving instance
+     * when it ends.
+     */
     public void offerState(Effect.OfferState offer) {
         Incarnation incarnation = find(offer.key(), offer.epoch(), offer.incarnation());
         if (incarnation != null) {
@@ -126,7 +131,7 @@ public final class ChildThreads {
         }
     }
 
-    /** Stops an incarnation so that its child can move. */
+    /** Pause an incarnation so that the child can move. */
     public void freeze(Effect.FreezeChild freeze) {
         Incarnation incarnation = find(freeze.key(), freeze.epoch(), freeze.incarnation());
         if (incarnation != null) {
@@ -141,12 +146,15 @@ public final class ChildThreads {
         return (incarnation != null && incarnation.is(epoch, number)) ? incarnation : null;
     }
 
-    /** Children may act until then. */
+    /** Extend the member's lease, which allows children to run until the given time. */
     public void renewed(Instant until) {
         this.host.lease().renew(until);
     }
 
-    /** One child may act until its own limit only. */
+    /**
+     * Set an individual child's deadline, which applies in addition to the member's
+     * lease.
+     */
     public void limit(Effect.Limit limit) {
         Incarnation incarnation = this.running.get(limit.key());
         if (incarnation != null) {
@@ -154,7 +162,10 @@ public final class ChildThreads {
         }
     }
 
-    /** Must not keep the incarnation, and its state, when it has ended. */
+    /**
+     * Schedule the check for a stuck child. A weak reference is used so that the
+     * scheduled task does not retain an ended incarnation and its state.
+     */
     private void watch(Incarnation incarnation, Predicate<Incarnation> stuck, long epoch) {
         Duration shutdown = incarnation.context().spec().shutdown();
         watch(new WeakReference<>(incarnation), stuck, epoch, (shutdown.compareTo(MOMENT) > 0) ? shutdown : MOMENT,
@@ -176,7 +187,10 @@ public final class ChildThreads {
         }, interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** While this member leaves, one that does not end may be what has it leave. */
+    /**
+     * Return whether the incarnation has ended. During shutdown, an incarnation whose own
+     * thread is closing the application is ended here, because it cannot return.
+     */
     private boolean isOver(@Nullable Incarnation incarnation) {
         return incarnation == null || !incarnation.isAlive()
                 || this.host.leaving().isUnderWay() && incarnation.endsIfExiting();
@@ -186,7 +200,8 @@ public final class ChildThreads {
         if (incarnation != null && stuck.test(incarnation) && !isOver(incarnation)) {
             String stack = incarnation.stack();
             log.warn(
-                    "child {} still runs {} after it was told to stop; it keeps its claim until it ends. Let it return when it is interrupted:\n"
+                    "Child {} is still running {} after it was asked to stop, and keeps its claim until it ends."
+                    + " Make sure that it returns when it is interrupted:\n"
                             + stack,
                     incarnation.key(), incarnation.context().spec().shutdown());
             this.stuck.add(incarnation.key());
@@ -199,8 +214,9 @@ public final class ChildThreads {
     }
 
     /**
-     * Where calls to a child wait; null if it does not run here. From any thread.
-     * @param standingBy whether it may be one that only stands by
+     * Return a child's mailbox, or {@code null} if the child does not run on this member.
+     * May be called from any thread.
+     * @param standingBy whether to include a standby replica
      */
     public @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {
         Incarnation incarnation = this.running.get(key);
@@ -208,22 +224,27 @@ public final class ChildThreads {
                 : incarnation.mailbox();
     }
 
-    /** Stacks of children that compute without a pause, and should not. */
+    /**
+     * Return the stack traces of the children that occupy a carrier thread for too long.
+     */
     public Map<ChildKey, String> hogs() {
         return this.hogs.found();
     }
 
-    /** Return the monitor of their calls and callbacks. */
+    /** Return the monitor of the children's calls and callbacks. */
     public ExecutionMonitor monitor() {
         return this.host.monitor();
     }
 
-    /** What became of the states that children here have kept. */
+    /** Return the checkpoint statistics of this member. */
     public CheckpointCounts checkpoints() {
         return this.host.checkpoints().counts();
     }
 
-    /** Children whose incarnations have not ended. May be called from any thread. */
+    /**
+     * Return the children whose incarnations have not ended. May be called from any
+     * thread.
+     */
     public Set<ChildKey> alive() {
         return Set.copyOf(this.running.keySet());
     }
@@ -233,22 +254,28 @@ public final class ChildThreads {
         return this.running.isEmpty() && this.host.leaving().isUnderWay();
     }
 
-    /** Whether a child has a thread here. May be called from any thread. */
+    /**
+     * Return whether a child has an incarnation on this member. May be called from any
+     * thread.
+     */
     public boolean isAlive(ChildKey key) {
         return this.running.containsKey(key);
     }
 
-    /** Whether a child runs although it had its time to end. From any thread. */
+    /**
+     * Return whether a child is still running after its grace period. May be called from
+     * any thread.
+     */
     public boolean isStuck(ChildKey key) {
         return this.stuck.contains(key);
     }
 
-    /** Tells all to stop, without waiting. May be called from any thread. */
+    /** Interrupt all children without waiting for them. May be called from any thread. */
     public void interruptAll() {
         this.running.values().forEach(Incarnation::interrupt);
     }
 
-    /** Looks after the threads on which children run. */
+    /** Start monitoring the children's threads. */
     public void open() {
         VirtualThreadSchedulerTuner.OF_JVM.add(this.hogs);
         VirtualThreadSchedulerTuner.OF_JVM.add(this.host.monitor());

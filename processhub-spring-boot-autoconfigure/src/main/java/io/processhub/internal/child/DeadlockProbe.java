@@ -10,41 +10,42 @@ import java.util.stream.Collectors;
 
 /**
  * A message that follows a chain of waiting calls from child to child, across members and
- * hubs. A thread that waits for a call sends one to the callee, which forwards it along
- * the call that its own thread waits for. If it returns to a sender that is still
- * waiting, none of the calls on its path can complete.
+ * hubs. A thread that waits for a call sends a probe to the callee, which forwards it
+ * along the call that its own thread waits for. If the probe returns to a sender that is
+ * still waiting, the calls on its path are deadlocked.
  * <p>
- * It travels in the context of a call to a reserved method. A member of an older version
- * rejects that method, so a cycle through it ends with a timeout.
- *
- * @param hops the calls on its path, the initiator's first
+ * The probe is encoded in the context of a call to a reserved method. A member that runs
+ * an older version rejects that method, so a cycle through such a member ends with a
+ * timeout.
+ * @param hops the calls on the probe's path, starting with the initiator's
  */
 record DeadlockProbe(List<Hop> hops) {
 
     static final DeadlockProbe NONE = new DeadlockProbe(List.of());
 
-    /** No Java method can have these names. */
+    /** Reserved method name. The prefix prevents a collision with any Java method. */
     static final String PROBE = "#probe";
 
     static final String CANCEL = "#cancel";
 
-    /** Context entry with the id of a call that a child has made. */
+    /** The context key for the ID of a call that a child has made. */
     static final String CALL_ID = "call-id";
 
     static final String MESSAGE = "message";
 
-    /** How far a call has got at its callee. */
+    /** The status of a call at its callee. */
     enum State {
 
-        /** It waits in the mailbox. */
+        /** The call is queued in the mailbox. */
         QUEUED,
 
         /**
-         * It waits at its caller for the next incarnation, because this one is ending.
+         * The caller's member holds the call for the next incarnation, because the
+         * current one is stopping.
          */
         HELD,
 
-        /** It is being executed, or the probe has not reached its callee yet. */
+        /** The call is being executed, or the probe has not reached the callee yet. */
         RUNNING
 
     }
@@ -83,7 +84,7 @@ record DeadlockProbe(List<Hop> hops) {
         return new DeadlockProbe(longer);
     }
 
-    /** Record the state of the last call. */
+    /** Return a copy in which the last call has the given state. */
     DeadlockProbe arrived(State state) {
         List<Hop> changed = new ArrayList<>(this.hops);
         Hop last = changed.removeLast();

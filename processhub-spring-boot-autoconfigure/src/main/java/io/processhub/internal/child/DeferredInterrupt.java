@@ -8,18 +8,22 @@ import java.util.function.BooleanSupplier;
 import io.processhub.internal.runtime.Threads;
 
 /**
- * The interrupt of an orderly stop or move. It is delivered as soon as the child is idle,
- * and at the latest when three quarters of its shutdown time have passed or it loses the
- * right to run. A child that returns from {@code run} before that is never interrupted.
+ * Delays the interrupt of an orderly stop or move so that it does not abort I/O. The
+ * interrupt is delivered as soon as the child is idle, and at the latest when three
+ * quarters of the grace period have passed or the child loses its lease or claim. A child
+ * that returns from {@code run} earlier is never interrupted.
  */
 final class DeferredInterrupt implements Runnable {
 
     private static final long INTERVAL_MILLIS = 10;
 
-    /** Reading a stack is expensive, so after this many checks only every fifth does. */
+    /**
+     * The number of initial checks that read the stack. Reading it is expensive, so only
+     * every fifth check does so afterward.
+     */
     private static final int FREQUENT_CHECKS = 10;
 
-    /** A platform thread, because children that compute may occupy all carriers. */
+    /** Uses a platform thread, because CPU-bound children may occupy all carriers. */
     private static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(1,
             Threads.platform("processhub-interrupt"));
 
@@ -50,8 +54,8 @@ final class DeferredInterrupt implements Runnable {
     }
 
     /**
-     * Start watching the thread.
-     * @param idle whether it is known to be idle
+     * Start monitoring the thread.
+     * @param idle whether the thread is already known to be idle
      */
     void begin(boolean idle) {
         if (idle) {
@@ -60,7 +64,9 @@ final class DeferredInterrupt implements Runnable {
         TIMER.schedule(this, idle ? INTERVAL_MILLIS : 0, TimeUnit.MILLISECONDS);
     }
 
-    /** Called with the lock of the activity held. */
+    /**
+     * Interrupt the thread. The caller must hold the lock of the {@link ExecutionState}.
+     */
     void deliver() {
         this.delivered = true;
         this.thread.interrupt();
@@ -70,7 +76,7 @@ final class DeferredInterrupt implements Runnable {
         return this.delivered;
     }
 
-    /** Return what is left of the shutdown time. */
+    /** Return the remainder of the grace period. */
     Duration timeLeft() {
         return this.shutdown.minusNanos(System.nanoTime() - this.requestedAt);
     }
@@ -81,7 +87,7 @@ final class DeferredInterrupt implements Runnable {
             return;
         }
         if (timeLeft().compareTo(this.shutdown.dividedBy(4)) <= 0) {
-            // An earlier interrupt may have sent it to a finally block that now hangs.
+            // After an earlier interrupt, the child may be blocked in a finally block.
             if (!this.delivered || ThreadActivity.of(this.thread) == ThreadActivity.IO) {
                 this.activity.interrupt(this, true);
             }

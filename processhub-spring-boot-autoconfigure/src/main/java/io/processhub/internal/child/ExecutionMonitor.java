@@ -16,16 +16,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Watches the application code that one hub runs for its children: reports calls and
- * callbacks that do not return, drops expired calls behind them, and has waiting threads
- * checked for deadlocks. Runs ten times a second on a platform thread, and visits only
- * children that are busy. Thread-safe.
+ * Monitors the application code that one hub runs for its children. It reports calls and
+ * callbacks that do not return, drops expired calls that are queued behind them, and
+ * triggers deadlock checks for waiting threads.
+ * <p>
+ * The monitor runs ten times a second on a platform thread, and visits only busy
+ * children. This class is thread-safe.
  */
 public final class ExecutionMonitor implements Runnable {
 
     private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
 
-    /** A database outage can block thousands of children at the same place. */
+    /** Limits log output, because a database outage can block thousands of children. */
     private static final int MAX_STACKS_PER_REPORT = 5;
 
     private static final int RUNS_PER_REPORT = 5;
@@ -34,7 +36,7 @@ public final class ExecutionMonitor implements Runnable {
 
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
 
-    /** Mailboxes with calls that wait, or with replies that are pending. */
+    /** Mailboxes that have queued calls or pending replies. */
     private final Set<ChildMailbox> backlogs = ConcurrentHashMap.newKeySet();
 
     private final Set<ChildThread> waiting = ConcurrentHashMap.newKeySet();
@@ -53,7 +55,7 @@ public final class ExecutionMonitor implements Runnable {
         return this.settings;
     }
 
-    /** Return the counter of the bytes that wait in all mailboxes. */
+    /** Return the counter of the bytes that are queued in all mailboxes. */
     AtomicLong queuedBytes() {
         return this.queuedBytes;
     }
@@ -66,14 +68,16 @@ public final class ExecutionMonitor implements Runnable {
         return this.waiting;
     }
 
-    /** Watch a lifecycle step on the current thread until the result is closed. */
+    /**
+     * Monitor a lifecycle step on the current thread until the returned handle is closed.
+     */
     Watch watch(ChildKey key, String operation) {
         return watch(key, operation, null);
     }
 
     /**
-     * Watch the current thread until the result is closed.
-     * @param restart restarts the child; null if the operation is only to be reported
+     * Monitor an operation on the current thread until the returned handle is closed.
+     * @param restart restarts the child, or {@code null} to only report the operation
      */
     Watch watch(ChildKey key, String operation, @Nullable Runnable restart) {
         Watch watch = new Watch(key, operation, restart);
@@ -86,7 +90,9 @@ public final class ExecutionMonitor implements Runnable {
         return this.blocked.size();
     }
 
-    /** Describe the blocked code of some children, the longest-running first. */
+    /**
+     * Describe the blocked operations of the matching children, longest-running first.
+     */
     public List<BlockedCode> blocked(Predicate<ChildKey> children, int limit) {
         return this.blocked.stream()
             .filter((watch) -> children.test(watch.key) && this.watches.contains(watch))
@@ -106,7 +112,7 @@ public final class ExecutionMonitor implements Runnable {
 
     private void reportBlocked() {
         long now = System.nanoTime();
-        // Counted in runs as well, so that a pause of the JVM blocks nothing.
+        // Also require two sightings, so that a JVM pause is not reported as blocking.
         List<Watch> overdue = this.watches.stream()
             .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
             .sorted(Comparator.comparingLong((watch) -> watch.since - now))
@@ -167,7 +173,10 @@ public final class ExecutionMonitor implements Runnable {
                     Duration.ofNanos(System.nanoTime() - this.since).toSeconds(), Incarnation.stack(this.thread));
         }
 
-        /** A late interrupt is harmless, because the thread of a call is never reused. */
+        /**
+         * Apply the configured {@link OnBlocked} action. A late interrupt is harmless,
+         * because the thread of a call is never reused.
+         */
         private void intervene() {
             OnBlocked action = ExecutionMonitor.this.settings.onBlocked();
             if (this.restart != null && action != OnBlocked.REPORT && ExecutionMonitor.this.watches.contains(this)) {

@@ -3,14 +3,13 @@ package io.processhub.internal.child;
 import java.time.Duration;
 
 /**
- * How a hub runs the code of its children.
- *
- * @param maxQueuedBytes the size of all calls that may wait on this member
- * @param maxQueuedBytesPerChild the size of all calls that may wait for one child
+ * Settings that control how a hub runs the code of its children.
+ * @param maxQueuedBytes the maximum total size of the calls queued on this member
+ * @param maxQueuedBytesPerChild the maximum total size of the calls queued for one child
  * @param blockedAfter how long a call or callback may run before it is reported
- * @param onBlocked what happens to a call that is reported
+ * @param onBlocked the action to take when a call is reported
  * @param propagateAuthentication whether calls carry the caller's name and authorities
- * @param addCarriers whether the JVM's virtual-thread scheduler may be enlarged
+ * @param addCarriers whether carriers may be added to the JVM's virtual thread scheduler
  */
 public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild, Duration blockedAfter,
         OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers) {

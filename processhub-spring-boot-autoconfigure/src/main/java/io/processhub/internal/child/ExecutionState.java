@@ -6,26 +6,27 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an incarnation may act: until it is told to stop, is frozen for a move, its
- * lease is over, or a later claim was met. Safe for many threads. What interrupts the
- * thread of the child and what forgets interrupts exclude each other, so that none
- * arrives late.
+ * Tracks whether an incarnation is active. It is active until it is stopped, is paused
+ * for a move, loses its lease, or is superseded by a newer claim.
+ * <p>
+ * This class is thread-safe. Interrupting the child's thread and clearing its interrupt
+ * status are mutually exclusive, so an interrupt never arrives late.
  */
 public final class ExecutionState {
 
-    /** What an incarnation is about. */
+    /** The lifecycle phase of an incarnation. */
     enum Course {
 
-        /** It runs, or is about to. */
+        /** The incarnation is running or about to run. */
         RUNNING,
 
-        /** It has to pause, so that it can move. */
+        /** The incarnation has to pause so that the child can move. */
         FROZEN,
 
-        /** It has to end. */
+        /** The incarnation has to stop. */
         STOPPING,
 
-        /** It has ended by itself. */
+        /** The incarnation has returned without a stop request. */
         ENDED
 
     }
@@ -38,22 +39,22 @@ public final class ExecutionState {
 
     private volatile Course course = Course.RUNNING;
 
-    /** For good, whatever the course. */
+    /** Whether the incarnation has permanently lost the right to run, in any phase. */
     private volatile boolean fenced;
 
-    /** Time of {@link System#nanoTime()} at which this child's own lease ends. */
+    /** The {@link System#nanoTime()} at which this child's individual lease expires. */
     private volatile @Nullable Long limit;
 
     /** The interrupt of an orderly stop or move, until the child has returned. */
     private @Nullable DeferredInterrupt pending;
 
-    /** Whether the thread of the child is in {@link #sleep}. */
+    /** Whether the child's thread is in {@link #sleep}. */
     private boolean sleeping;
 
     /**
-     * Activity of an incarnation that is about to start.
-     * @param found called once if it is found, by whatever thread asks, that it may not
-     * act any more; must not block
+     * Create an instance for an incarnation that is about to start.
+     * @param found called once, on whichever thread detects that the lease has expired;
+     * must not block
      */
     public ExecutionState(LeaseEnd lease, Thread thread, Runnable found) {
         this.found = found;
@@ -66,8 +67,8 @@ public final class ExecutionState {
     }
 
     /**
-     * Whether the child may go on. If its lease is over, this waits until it acts again
-     * or is told to stop, which the member decides.
+     * Return whether the child may continue working. If the lease has expired, block
+     * until the member either renews it or stops the child.
      */
     boolean isActive() {
         return isRunning() && isEntitled(false) && isRunning();
@@ -78,17 +79,18 @@ public final class ExecutionState {
     }
 
     /**
-     * Whether the claim is its own, though it may have to stop. Once it was found that it
-     * is not, this never answers true again. May wait as {@link #isActive()} does, and
-     * for a moment if it has to stop.
+     * Return whether the incarnation still holds its claim, even if it has to stop. Once
+     * this method has returned {@code false}, it never returns {@code true} again. May
+     * block like {@link #isActive()}, and briefly if the child has to stop.
      */
     boolean isEntitled() {
         return isEntitled(true);
     }
 
     /**
-     * Several threads ask: none takes back what another has found.
-     * @param whenEnding whether it matters also if it has to stop
+     * Check the lease, and fence the incarnation if it has expired. Several threads may
+     * check concurrently, and none can undo another's fencing.
+     * @param whenEnding whether to keep waiting for a renewal if the child has to stop
      */
     private boolean isEntitled(boolean whenEnding) {
         if (!this.fenced && (this.lease.isOver() || isLimited())) {
@@ -106,7 +108,10 @@ public final class ExecutionState {
         return !this.fenced;
     }
 
-    /** Somebody has to do something about it, since the thread may sleep for ever. */
+    /**
+     * Fence the incarnation and notify the coordinator, because the child's thread may be
+     * blocked and would not notice.
+     */
     private void find() {
         boolean first;
         synchronized (this) {
@@ -127,24 +132,29 @@ public final class ExecutionState {
         return this.course;
     }
 
-    /** It must not act any more; whoever knows that sees to it that it ends. */
+    /** Fence the incarnation. The caller is responsible for stopping it. */
     synchronized void fence() {
         this.fenced = true;
     }
 
-    /** Return, without waiting for a renewal, whether its right to act is in doubt. */
+    /**
+     * Return whether the incarnation is fenced or its lease has expired, without waiting
+     * for a renewal.
+     */
     boolean mayBeFenced() {
         return this.fenced || this.lease.isOver() || isLimited();
     }
 
-    /** It has to end, wherever it stands. */
+    /** Stop the incarnation and interrupt it immediately. */
     synchronized void stop() {
         markStopping();
         this.pending = null;
         this.thread.interrupt();
     }
 
-    /** It has to end, but may finish its I/O. */
+    /**
+     * Stop the incarnation, but let it finish its current I/O before it is interrupted.
+     */
     synchronized void stop(DeferredInterrupt interrupt) {
         markStopping();
         defer(interrupt);
@@ -167,7 +177,7 @@ public final class ExecutionState {
 
     /**
      * Deliver an interrupt, unless the child has returned in the meantime.
-     * @param again whether to deliver it a second time, if need be
+     * @param again whether to interrupt even if the interrupt was already delivered
      */
     synchronized void interrupt(DeferredInterrupt interrupt, boolean again) {
         if (this.pending == interrupt && (again || !interrupt.isDelivered())) {
@@ -175,17 +185,25 @@ public final class ExecutionState {
         }
     }
 
-    /** Its thread is closing the application, which must not be interrupted. */
+    /**
+     * Cancel a deferred interrupt, because the child's thread is closing the application.
+     */
     synchronized void cancelInterrupt() {
         this.pending = null;
     }
 
-    /** Return what is left of the shutdown time, if an orderly stop has used some. */
+    /**
+     * Return the remainder of the grace period, which is all of it unless an orderly stop
+     * is in progress.
+     */
     synchronized Duration timeLeft(Duration shutdown) {
         return (this.pending != null) ? this.pending.timeLeft() : shutdown;
     }
 
-    /** Sleep in such a way that a deferred interrupt cannot hit the code that follows. */
+    /**
+     * Sleep, ensuring that a deferred interrupt that targets the sleep cannot affect the
+     * code that follows.
+     */
     void sleep(Duration duration) throws InterruptedException {
         if (Thread.currentThread() != this.thread) {
             Thread.sleep(duration);
@@ -210,7 +228,10 @@ public final class ExecutionState {
         }
     }
 
-    /** It has to pause; false if it does not run. */
+    /**
+     * Pause the incarnation for a move.
+     * @return {@code false} if the incarnation is not running
+     */
     synchronized boolean freeze(DeferredInterrupt interrupt) {
         if (this.course != Course.RUNNING) {
             return false;
@@ -221,9 +242,9 @@ public final class ExecutionState {
     }
 
     /**
-     * Called by the thread of the child when it has returned. Interrupts up to now have
-     * done what they were for, also those that the child has put back: its calls and its
-     * end have time of their own.
+     * Record that the {@code run} method has returned. Must be called on the child's
+     * thread. Clears the interrupt status, even if the child restored it, because the
+     * remaining calls and the cleanup have their own timeouts.
      */
     synchronized void returned() {
         if (this.course == Course.RUNNING) {
@@ -233,13 +254,14 @@ public final class ExecutionState {
         Thread.interrupted();
     }
 
-    /** Whether it was told to end, or found that it has to. */
+    /** Return whether the incarnation was stopped, paused or fenced. */
     boolean hasToEnd() {
         return this.fenced || this.course == Course.FROZEN || this.course == Course.STOPPING;
     }
 
     /**
-     * Called by the thread of the child, to go on after a pause; false if it has to end.
+     * Resume after a pause. Must be called on the child's thread.
+     * @return {@code false} if the incarnation has to end instead
      */
     boolean resume() {
         boolean entitled = isEntitled();

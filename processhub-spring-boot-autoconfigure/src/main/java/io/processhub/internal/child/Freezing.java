@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * How an incarnation pauses so that its child can move: it is asked, has to return, and
- * its state is written. Then it ends; or it goes on with the same bean if that failed.
+ * Pauses an incarnation so that the child can move. The hub checks that the child is
+ * ready, waits for its {@code run} method to return, and writes its state. The
+ * incarnation then ends. If the handover fails, it can resume with the same bean instead.
  */
 final class Freezing {
 
@@ -38,8 +39,8 @@ final class Freezing {
     }
 
     /**
-     * Freezes the incarnation unless the child objects, without waiting for either.
-     * @param frozen called when it was told to return
+     * Pause the incarnation unless the child is not ready to move. Does not block.
+     * @param frozen called once the child has been signaled to return
      */
     void begin(Effect.FreezeChild freeze, Runnable frozen) {
         ChildState kept = this.state.get();
@@ -61,15 +62,15 @@ final class Freezing {
             pause(freeze, frozen);
         }
         catch (InterruptedException ex) {
-            // nobody does that
+            // Not expected: the hub never interrupts this thread.
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Runs nothing of the application, and waits for nothing. */
+    /** Signal the child to return. Does not block or run application code. */
     private void pause(Effect.FreezeChild freeze, Runnable frozen) {
         this.wanted = freeze;
-        // it may be going on with another one by the time this thread does
+        // Read the mailbox first, because the child may quickly resume with a new one.
         ChildMailbox mailbox = this.incarnation.mailbox();
         if (this.activity.freeze(this.incarnation.deferredInterrupt())) {
             this.incarnation.frozen(mailbox);
@@ -83,16 +84,18 @@ final class Freezing {
                     reason));
     }
 
-    /** Whether this wish has not made the child end, or go on, yet. */
+    /**
+     * Return whether the incarnation has neither ended nor resumed since this request.
+     */
     boolean isPending(Effect.FreezeChild freeze) {
         return this.wanted == freeze && this.incarnation.isAlive()
                 && this.activity.course() == ExecutionState.Course.FROZEN;
     }
 
     /**
-     * Called by the thread of the child when it is frozen: writes its state. Answers
-     * whether the child goes on here.
-     * @throws InterruptedException if it has to stop
+     * Hand over the state. Called on the child's thread after it has paused.
+     * @return whether the child resumes on this member
+     * @throws InterruptedException if the child has to stop
      */
     boolean goesOn() throws InterruptedException {
         Effect.FreezeChild freeze = this.wanted;
@@ -110,7 +113,8 @@ final class Freezing {
 
     private boolean goesOn(Effect.FreezeChild freeze, String problem) {
         if (this.host.checkpoints().handover().onFailure() == HandoverSettings.OnFailure.MOVE_WITHOUT_STATE) {
-            log.warn("child {} moves with its last checkpoint at most, its state cannot be handed over: {}",
+            log.warn("Failed to hand over the state of child {}; moving it with its last checkpoint, if any"
+            + " (processhub.migration.hot-swap.on-handover-failure): {}",
                     freeze.key(), problem);
             tell(ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, problem);
             return false;
@@ -118,7 +122,8 @@ final class Freezing {
         if (!this.activity.resume()) {
             return false;
         }
-        log.warn("child {} does not move, its state cannot be handed over: {}", freeze.key(), problem);
+        log.warn("Failed to hand over the state of child {}; it stays on this member"
+        + " (processhub.migration.hot-swap.on-handover-failure): {}", freeze.key(), problem);
         tell(ProcessHubEvent.HandoverOutcome.REFUSED, 0, problem);
         refuse(freeze, false, problem);
         return true;

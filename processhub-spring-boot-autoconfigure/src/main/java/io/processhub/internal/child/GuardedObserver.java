@@ -9,7 +9,9 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Logs what an observer throws, and goes on. */
+/**
+ * A {@link ChildObserver} decorator that logs and suppresses the delegate's exceptions.
+ */
 public record GuardedObserver(ChildObserver observer) implements ChildObserver {
 
     private static final Logger log = EscapingLogger.of(GuardedObserver.class);
@@ -47,7 +49,7 @@ public record GuardedObserver(ChildObserver observer) implements ChildObserver {
             return call.get();
         }
         catch (RuntimeException | Error ex) {
-            log.warn("child {} could not be observed; it goes on", key, ex);
+            log.warn("Failed to record an observation for child {}; the child is not affected.", key, ex);
             return null;
         }
     }

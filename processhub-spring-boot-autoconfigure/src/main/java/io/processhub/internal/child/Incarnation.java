@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One start of a child: its thread, from the building of its bean to the end. Others may
- * tell it from any thread what it has to do, and do not wait for it.
+ * One run of a child on its own thread, from the creation of its bean until it ends. The
+ * methods that control an incarnation may be called from any thread and do not block.
  */
 final class Incarnation implements ChildInbox {
 
@@ -41,7 +41,10 @@ final class Incarnation implements ChildInbox {
     /** Events and scheduled methods have no caller that could time out. */
     private static final long NO_TIMEOUT = Duration.ofDays(36_500).toNanos();
 
-    /** Its epoch and number name the incarnation: its claim may change. */
+    /**
+     * The original start request. Its epoch and number identify the incarnation even
+     * after the claim has changed.
+     */
     private final Effect.StartChild start;
 
     private final ChildHost host;
@@ -98,12 +101,18 @@ final class Incarnation implements ChildInbox {
         this.mailbox = newMailbox();
     }
 
-    /** Its thread may sleep for ever, and its mailbox is closed by the next call. */
+    /**
+     * Notify the coordinator now: the child's thread may be blocked and would not notice
+     * that it was fenced, while the next call would close its mailbox.
+     */
     private void fenced() {
         this.host.signals().accept(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
     }
 
-    /** Its methods may ask, too, when they are called. */
+    /**
+     * Mark the child as ready for calls. Only the main thread counts, because called
+     * methods may use the context too.
+     */
     private void asked() {
         if (Thread.currentThread() == this.thread) {
             this.mailbox.asks();
@@ -114,7 +123,7 @@ final class Incarnation implements ChildInbox {
         return this.start.spec().key();
     }
 
-    /** Which start under its claim it is. */
+    /** Return the sequence number of this incarnation under its claim. */
     int number() {
         return this.start.claim().incarnation();
     }
@@ -123,7 +132,10 @@ final class Incarnation implements ChildInbox {
         return this.start.claim().epoch();
     }
 
-    /** Virtual ones share a few threads of the machine, which one that computes keeps. */
+    /**
+     * Return the thread factory. A CPU-bound child gets platform threads, because it
+     * would monopolize one of the few carriers of virtual threads.
+     */
     private Threads threads(String name) {
         return this.host.types().computes(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
     }
@@ -180,7 +192,7 @@ final class Incarnation implements ChildInbox {
         }
     }
 
-    /** Whether it was started under this epoch and number. */
+    /** Return whether this incarnation was started with the given epoch and number. */
     boolean is(long epoch, int number) {
         return startEpoch() == epoch && number() == number;
     }
@@ -193,8 +205,9 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Its thread begins when its state is there: if it waited for that, what it has on
-     * its stack meanwhile would be kept for as long as it runs.
+     * Start the thread once the state has been loaded. If the thread waited for the state
+     * itself, the stack memory used for the wait would be retained for as long as it
+     * runs.
      */
     void start() {
         CompletionStage<?> loaded = this.acting.ask();
@@ -208,28 +221,30 @@ final class Incarnation implements ChildInbox {
                 this.thread.start();
             }
             catch (RuntimeException | Error ex) {
-                // a machine has room for so many threads only
+                // The operating system may be unable to create another thread.
                 this.mailbox.close();
                 ended(reason(ex));
             }
         }
     }
 
-    /** Stop it at once, without waiting. */
+    /** Stop and interrupt the child immediately, without waiting for it to end. */
     void interrupt() {
         stop(false);
     }
 
     DeferredInterrupt deferredInterrupt() {
-        // After a hot move without handover, the claim is gone on purpose.
+        // A hot move without handover transfers the claim before the stop. That must not
+        // count as losing the claim.
         boolean held = this.claimed.test(key());
         return new DeferredInterrupt(this.activity, this.thread, this.context.spec().shutdown(),
                 () -> held && !this.claimed.test(key()));
     }
 
     /**
-     * Stop it, without waiting.
-     * @param orderly whether it may finish its I/O
+     * Stop the child without waiting for it to end.
+     * @param orderly whether the child may finish its current I/O before it is
+     * interrupted
      */
     void stop(boolean orderly) {
         this.observation.stopping();
@@ -245,39 +260,35 @@ final class Incarnation implements ChildInbox {
         begin();
     }
 
-    /** Its state is of use to the one that stays. */
+    /** Offer the state to the surviving instance when this duplicate ends. */
     void offerState() {
         this.offersState = true;
     }
 
-    /** Tells it to pause so that it can move, without waiting. */
     Freezing freezing() {
         return this.freezing;
     }
 
-    /** It was told to pause; calls do not go on. */
+    /** Stop accepting calls, because the child has been signaled to pause. */
     void frozen(ChildMailbox of) {
         this.observation.stopping();
         of.close();
         begin();
     }
 
-    /** Under which it acts, and until when. */
     ActingClaim claim() {
         return this.acting;
     }
 
-    /** What it may know of itself. */
     IncarnationContext context() {
         return this.context;
     }
 
-    /** Where calls to this incarnation wait. */
     ChildMailbox mailbox() {
         return this.mailbox;
     }
 
-    /** On which anything of the child runs. */
+    /** Apply an action to the main thread and to each thread that is executing a call. */
     void forEachThread(BiConsumer<ChildKey, Thread> action) {
         action.accept(key(), this.thread);
         this.mailbox.forEachThread((calling) -> action.accept(key(), calling));
@@ -295,11 +306,14 @@ final class Incarnation implements ChildInbox {
         return Arrays.stream(thread.getStackTrace()).map((frame) -> "\tat " + frame).collect(Collectors.joining("\n"));
     }
 
-    /** The coordinator has to hear of its end, or the child would never run again. */
+    /**
+     * Run the child on its main thread. The exit is always reported to the coordinator,
+     * which otherwise would never restart the child.
+     */
     private void live() {
         VirtualThreadSchedulerTuner.goOn();
         this.main.enter();
-        ExitReason reason = new ExitReason.Failed("ended for a reason that cannot be told");
+        ExitReason reason = new ExitReason.Failed("ended for an unknown reason");
         try {
             reason = work();
         }
@@ -317,7 +331,11 @@ final class Incarnation implements ChildInbox {
         this.host.signals().accept(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
     }
 
-    /** Ends it in place of its thread if that ends the JVM; answers whether it does. */
+    /**
+     * Clean up on another thread if the child's own thread is exiting the JVM or closing
+     * the application.
+     * @return whether the child's thread is doing so
+     */
     boolean endsIfExiting() {
         boolean exiting = JvmExit.isCalledBy(this.thread);
         if (exiting) {
@@ -358,8 +376,8 @@ final class Incarnation implements ChildInbox {
         instance.attach(this);
         this.acting.begin(instance);
         this.initialized = instance;
-        // the first look at a class takes long, and a copy elsewhere may be told to stop
-        // after this
+        // Introspect the class before reporting the start, which may stop an instance on
+        // another member. The first introspection is slow.
         ChildMethods.of(instance.type());
         this.host.signals().accept(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
     }
@@ -377,7 +395,8 @@ final class Incarnation implements ChildInbox {
     private void end(ChildTypes.@Nullable Instance instance) {
         this.roles.end();
         this.mailbox.end(this.context.spec().shutdown());
-        // without a quorum nobody else knows what an incarnation learned that is refused
+        // Without a quorum strategy, a fenced incarnation may hold state that the
+        // surviving instance has never seen.
         if (this.offersState || this.acting.state().isRefused() && !this.host.lease().isRequired()) {
             this.acting.state().offer(this.host.offers());
         }
@@ -390,9 +409,9 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Runs it until it ends; what could not move runs again. Each method between the
-     * thread and the child costs memory for as long as the child runs, and more the more
-     * it does itself.
+     * Invoke the child's {@code run} method, and invoke it again after a failed move.
+     * Keep this method small: every stack frame between the thread's entry point and the
+     * child occupies memory for as long as the child runs.
      */
     private ExitReason run(ChildTypes.Instance instance) throws InterruptedException {
         while (true) {
@@ -414,7 +433,10 @@ final class Incarnation implements ChildInbox {
         }
     }
 
-    /** Null if it goes on. */
+    /**
+     * Handle the return of the {@code run} method.
+     * @return the exit reason, or {@code null} if the child resumes
+     */
     private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
         Duration grace = this.activity.timeLeft(this.context.spec().shutdown());
         this.activity.returned();
@@ -433,7 +455,7 @@ final class Incarnation implements ChildInbox {
             return new ExitReason.Stopped();
         }
         if (thrown != null && this.host.leaving().isUnderWay()) {
-            log.debug("child {} goes on elsewhere", key(), thrown);
+            log.debug("Child {} threw an exception during shutdown; it will restart on another member.", key(), thrown);
             return new ExitReason.Stopped();
         }
         return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
@@ -457,14 +479,14 @@ final class Incarnation implements ChildInbox {
         String text = FailureText.withRoot(ex);
         try {
             if (number() == 1) {
-                log.warn("child {} failed", key(), ex);
+                log.warn("Child {} failed.", key(), ex);
             }
             else {
-                log.warn("child {} failed again, in its start {}: {}", key(), number(), text);
+                log.warn("Child {} failed again (incarnation {}): {}", key(), number(), text);
             }
         }
         catch (RuntimeException | Error unprintable) {
-            log.warn("child {} failed: {}", key(), text);
+            log.warn("Child {} failed: {}", key(), text);
         }
         return new ExitReason.Failed(text);
     }

@@ -13,8 +13,8 @@ import io.processhub.internal.protocol.Effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an incarnation may know of itself, and ask of its hub. May be used from any
- * thread, as methods of the child are called beside its own.
+ * The {@link ChildContext} of one incarnation. This class is thread-safe, because calls
+ * to the child run concurrently with its {@code run} method.
  */
 final class IncarnationContext implements ChildContext<@Nullable Object> {
 
@@ -24,18 +24,20 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
 
     private final Runnable asked;
 
-    /** As the registry has it, then as customizers have made it. */
+    /**
+     * The spec from the registry, replaced by the customized spec once the bean exists.
+     */
     private volatile ChildSpec spec;
 
-    /** Replaced as a whole, so that role and epoch belong together. */
+    /** Replaced as a whole, so that the role and the epoch change atomically. */
     private volatile Claim claim;
 
     private @Nullable Object args;
 
     /**
-     * Context of an incarnation whose bean is not built.
-     * @param asked called each time the child asks whether it may go on, or shows
-     * otherwise that it is at work
+     * Create the context of an incarnation whose bean has not been created yet.
+     * @param asked called each time the child checks whether it is active, saves a
+     * checkpoint or sleeps
      */
     IncarnationContext(Effect.StartChild start, ExecutionState activity, ActingClaim acting, Runnable asked) {
         this.spec = start.spec();
@@ -49,13 +51,16 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
         return this.spec;
     }
 
-    /** Called by the thread of the child, before its bean learns of this. */
+    /**
+     * Set the customized spec and the decoded arguments. Called on the child's thread
+     * before the bean receives this context.
+     */
     void built(ChildSpec customized, @Nullable Object decoded) {
         this.args = decoded;
         this.spec = customized;
     }
 
-    /** Goes on under another claim; answers whether it has another role. */
+    /** Switch to another claim, and return whether the role has changed. */
     boolean follow(Claim next) {
         Role before = this.claim.role();
         this.claim = next;

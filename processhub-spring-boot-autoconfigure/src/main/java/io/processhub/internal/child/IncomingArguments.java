@@ -6,13 +6,13 @@ import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
 
-/** Arguments of a call: values that may be shared, or JSON. */
+/** The arguments of a call, either as immutable values or as JSON. */
 public sealed interface IncomingArguments {
 
     /** The approximate size of a call without arguments. */
     int CALL_OVERHEAD = 256;
 
-    /** As a JSON array. */
+    /** Return the arguments as a JSON array. */
     String text();
 
     /** Estimate how many bytes a call with these arguments occupies while it waits. */
@@ -29,34 +29,38 @@ public sealed interface IncomingArguments {
         return size;
     }
 
-    /** How they, and what is replied to them, travel. */
+    /** Return the JSON codec for the arguments and the reply. */
     ValueJson json();
 
     /**
-     * As values that belong to the callee, or are shared.
-     * @throws tools.jackson.core.JacksonException if one does not fit its type
+     * Return the arguments as values that are either immutable or private to the callee.
+     * @throws tools.jackson.core.JacksonException if an argument does not match its type
      */
     @Nullable Object[] values(Type[] types);
 
     /**
-     * Arguments of a call from this JVM: shared if nobody can change them, else copied at
-     * once, so that the child sees them as they were when the call was made.
-     * @param declared types of the parameters, as the caller knows them
-     * @param near whether the child runs in this JVM, too
-     * @throws tools.jackson.core.JacksonException if one cannot be JSON, or they are too
-     * large
+     * Capture the arguments of a call that is made in this JVM. Immutable arguments of a
+     * local call are passed by reference. All others are serialized immediately, so that
+     * the child sees them as they were when the call was made.
+     * @param declared the parameter types, as the caller declares them
+     * @param near whether the child also runs in this JVM
+     * @throws tools.jackson.core.JacksonException if the arguments cannot be serialized
+     * or are too large
      */
     static IncomingArguments of(@Nullable Object[] values, Type[] declared, ValueJson json, boolean near) {
         return (near && json.areShared(values)) ? new Shared(values, declared, json)
                 : new Written(json.sendable(json.writeAll(values, declared)), json);
     }
 
-    /** The state of a child, which has a limit of its own. */
+    /**
+     * Serialize a child's state as arguments. The message size limit does not apply,
+     * because state has its own limit.
+     */
     static IncomingArguments ofState(@Nullable Object[] values, Type[] declared, ValueJson json) {
         return new Written(json.writeAll(values, declared), json);
     }
 
-    /** Arguments that caller and child may share. */
+    /** Immutable arguments that are passed by reference. */
     record Shared(@Nullable Object[] live, Type[] declared, ValueJson json) implements IncomingArguments {
 
         @Override
@@ -83,7 +87,7 @@ public sealed interface IncomingArguments {
 
     }
 
-    /** Arguments from JSON. */
+    /** Arguments that are serialized as JSON. */
     record Written(String text, ValueJson json) implements IncomingArguments {
 
         @Override

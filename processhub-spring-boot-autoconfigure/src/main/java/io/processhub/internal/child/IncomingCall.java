@@ -13,20 +13,19 @@ import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that waits for its child, or is carried out.
- *
- * @param deadline time of {@link System#nanoTime()} at which its caller gives up
- * @param context what its observer wants to know where it is carried out
+ * A call that is queued or executing on the child's member.
+ * @param deadline the {@link System#nanoTime()} at which the caller times out
+ * @param context the entries that were propagated from the caller
  */
 public record IncomingCall(MemberId caller, ChildKey key, long number, long round, String method,
         IncomingArguments args, long deadline, CallReplies replies, Map<String, String> context) {
 
-    /** Return whether this is the call with the given id, made by another child. */
+    /** Return whether another child made this call and tagged it with the given ID. */
     boolean hasId(String id) {
         return id.equals(this.context.get(DeadlockProbe.CALL_ID));
     }
 
-    /** Return whether this call searches for a deadlock or resolves one. */
+    /** Return whether this call is a deadlock probe or cancels a deadlocked call. */
     public boolean isControl() {
         return DeadlockProbe.isControl(this.method);
     }
@@ -35,14 +34,14 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
         return System.nanoTime() - this.deadline >= 0;
     }
 
-    /** How long its caller goes on waiting. */
+    /** Return the time until the caller times out. */
     Duration timeLeft() {
         return Duration.ofNanos(Math.max(1, this.deadline - System.nanoTime()));
     }
 
     /**
-     * The child has replied.
-     * @param declared what it says that it replies
+     * Send the child's reply to the caller.
+     * @param declared the reply type that the child declares
      */
     void succeed(@Nullable Object value, Type declared) {
         ValueJson json = this.args.json();
@@ -57,7 +56,7 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
     void threw(Throwable thrown) {
         CallFailures.log(this.key, this.method, thrown);
         this.replies.answered(this.key, this.number, new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
-                "it threw " + FailureText.withCauses(thrown), thrown.getClass().getName())));
+                "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName())));
     }
 
 }

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Tells a thread that ends the JVM, or closes the application, from others. It waits for
- * all that happens then, so nobody must wait for it in turn.
+ * Detects a thread that is exiting the JVM or closing the application. Such a thread
+ * waits for the shutdown to complete, so the shutdown must not wait for that thread.
  */
 final class JvmExit {
 
-    /** Closes the hubs of an application, and waits for their children. */
+    /** The class that closes the application's hubs and waits for their children. */
     private static final String CLOSER = "io.processhub.internal.hub.HubLifecycle";
 
     private static final Set<String> CLOSING = Set.of("stop", "handOver");

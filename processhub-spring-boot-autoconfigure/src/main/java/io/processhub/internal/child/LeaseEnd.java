@@ -9,22 +9,24 @@ import io.processhub.internal.runtime.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the children of a member must cease to act. Read at every check of a child, so
- * that a JVM that was stopped for a while finds its lease over before anything else has
- * run. Any thread may ask; one writes.
+ * Holds the expiry time of the member's lease, after which its children must not run. The
+ * time is compared with the clock on every check, so that after a JVM pause a child
+ * detects the expiry even before the hub's own threads have run. Any thread may read it;
+ * only one thread renews it.
  */
 public final class LeaseEnd {
 
-    /** No lease is needed. */
+    /** The expiry time if no lease is required. */
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * Times its patience, a child waits for its member to renew the lease or to stop it.
-     * That takes half a lease once the hub's loop runs, which may be held up for a while.
+     * The multiple of {@link #patience} for which a child waits for its member to either
+     * renew the lease or stop the child. The decision takes half a lease duration once
+     * the hub's event loop runs, but the loop may be delayed.
      */
     private static final int UNDECIDED = 6;
 
-    /** Time between two looks at whether somebody still waits for a renewal. */
+    /** The interval, in nanoseconds, at which a waiting thread rechecks its condition. */
     private static final long LOOK = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final MonotonicClock clock;
@@ -36,9 +38,8 @@ public final class LeaseEnd {
     private volatile long end;
 
     /**
-     * Lease that is not granted yet.
-     * @param patience how long a child that has to end waits for the renewal of a lease
-     * that has just run out
+     * Create a lease that has not been granted yet.
+     * @param patience how long a stopping child waits for an expired lease to be renewed
      */
     public LeaseEnd(MonotonicClock clock, boolean required, Duration patience) {
         this.clock = clock;
@@ -56,12 +57,15 @@ public final class LeaseEnd {
         return this.clock.nanosAt(instant);
     }
 
-    /** Time until its end, 0 if it is over; null if no lease is needed. */
+    /**
+     * Return the time until the lease expires, zero if it has expired, or {@code null} if
+     * no lease is required.
+     */
     public @Nullable Duration remaining() {
         return this.required ? Duration.ofNanos(Math.max(0, this.end - System.nanoTime())) : null;
     }
 
-    /** Whether children may act only while a quorum confirms it. */
+    /** Return whether children may run only while a quorum confirms the lease. */
     boolean isRequired() {
         return this.required;
     }
@@ -71,25 +75,27 @@ public final class LeaseEnd {
     }
 
     /**
-     * Waits for the renewal a little; answers whether there was one. An interrupt does
-     * not cut that short, since it says nothing about the lease; it is put back.
+     * Wait briefly for a renewal. An interrupt does not end the wait, because it says
+     * nothing about the lease; the interrupt status is restored afterward.
+     * @return whether the lease is valid
      */
     boolean await() {
         return await(this.patience, () -> true);
     }
 
     /**
-     * Waits for the renewal as long as nobody has decided that there is none; answers
-     * whether there was one.
-     * @param undecided looked at when the thread is interrupted, and now and then
+     * Wait for a renewal until the member has decided that the lease is lost.
+     * @param undecided whether to keep waiting; checked periodically and after an
+     * interrupt
+     * @return whether the lease is valid
      */
     boolean await(BooleanSupplier undecided) {
         return await(this.patience.multipliedBy(UNDECIDED), undecided);
     }
 
     /**
-     * Time in which this JVM was stopped does not count: whoever renews the lease was
-     * stopped, too.
+     * Wait for a renewal. JVM pauses do not count toward the timeout, because the thread
+     * that renews the lease was paused as well.
      */
     private synchronized boolean await(Duration longest, BooleanSupplier wanted) {
         long left = longest.toNanos();

@@ -4,9 +4,9 @@ import io.processhub.ChildSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an observer is told of one incarnation. An observer that fails harms nobody. The
- * thread of the child tells of its start and its end; any thread tells it to stop, even
- * several times.
+ * Reports the start and stop of one incarnation to a {@link ChildObserver}, whose
+ * failures do not affect the child. The child's thread reports the start and the end. Any
+ * thread may report a stop request, even repeatedly.
  */
 final class LifecycleNotifier {
 
@@ -34,7 +34,7 @@ final class LifecycleNotifier {
 
     void started(@Nullable Throwable failure) {
         end(this.start, failure);
-        // a kilobyte for each child, for as long as it runs
+        // Release the observation, which would retain about 1 KB per running child.
         this.start = null;
     }
 
@@ -44,7 +44,7 @@ final class LifecycleNotifier {
         }
     }
 
-    /** It was told to stop, and goes on after all. */
+    /** End the stop observation, because the child resumes after a failed move. */
     synchronized void resumed() {
         end(this.stop, null);
         this.stop = null;

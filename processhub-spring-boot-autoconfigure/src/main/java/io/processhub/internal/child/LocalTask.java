@@ -10,16 +10,15 @@ import io.processhub.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event or a scheduled method in a mailbox. It takes the place of a call's recipient
- * of replies, and does not follow the child to another incarnation.
- *
+ * An event listener or scheduled method that is queued in a mailbox like a call. It acts
+ * as the call's {@link CallReplies}, and is not redelivered to another incarnation.
  * @param allowed whether the child has the active role
  * @param executed completed with whether the action was run
  */
 record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allowed,
         CompletableFuture<Boolean> executed) implements CallReplies {
 
-    /** Run the action; return what it threw, or null. */
+    /** Run the action, and return the exception that it threw or {@code null}. */
     @Nullable Throwable run(ChildKey key, Object bean) {
         if (!this.allowed.getAsBoolean()) {
             drop();

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that notices when a child's thread blocks on it, or on a future derived from
- * it. A child may call itself asynchronously; only waiting can deadlock.
+ * A future that detects when a child's thread blocks on it or on a future derived from
+ * it. A child may call itself asynchronously, so only blocking indicates a possible
+ * deadlock.
  */
 final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 

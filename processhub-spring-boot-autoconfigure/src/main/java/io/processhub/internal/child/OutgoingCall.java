@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * A call on its way, with the future that its caller holds. What the caller does with the
- * result runs on a virtual thread.
+ * A call in flight, together with the future that its caller holds. The caller's
+ * completion callbacks run on a virtual thread.
  */
 public final class OutgoingCall {
 
@@ -42,9 +42,9 @@ public final class OutgoingCall {
     private CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
 
     /**
-     * A call that was not handed to anybody yet.
-     * @param deadline time of {@link System#nanoTime()} at which it fails
-     * @param context travels with it, see {@link ChildObserver.Sending}
+     * Create a call that has not been sent yet.
+     * @param deadline the {@link System#nanoTime()} at which the call times out
+     * @param context the entries to propagate, see {@link ChildObserver.Sending}
      */
     public OutgoingCall(ChildKey key, String method, IncomingArguments args, Type replyType, long deadline,
             Executor executor, Map<String, String> context) {
@@ -58,8 +58,8 @@ public final class OutgoingCall {
     }
 
     /**
-     * Include this call in the search for deadlocks if a child is making it. To be called
-     * before the call or its future is shared.
+     * Include this call in deadlock detection if a child is making it. Must be invoked
+     * before the call or its future is visible to other threads.
      */
     public void trackIfMadeByChild(CallDependency.Transport transport) {
         if (ChildThread.current() != null) {
@@ -69,7 +69,7 @@ public final class OutgoingCall {
         }
     }
 
-    /** Keep this call from being sent or executed. */
+    /** Prevent this call from being sent or executed. */
     void expire() {
         this.deadline = System.nanoTime();
     }
@@ -87,7 +87,7 @@ public final class OutgoingCall {
         return this.future;
     }
 
-    /** How long its arguments are as JSON, 0 if they are none yet. */
+    /** Return the length of the JSON arguments, or 0 if they have not been serialized. */
     public int length() {
         return (this.args instanceof IncomingArguments.Written written) ? written.text().length() : 0;
     }
@@ -106,7 +106,7 @@ public final class OutgoingCall {
                 this.context);
     }
 
-    /** Run an action once, before the caller learns the outcome. */
+    /** Register an action to run once, before the caller receives the result. */
     public void onEnd(Runnable action) {
         this.onEnd.set(action);
     }
@@ -130,7 +130,10 @@ public final class OutgoingCall {
         complete(CallResult.Failed.of(reason, text));
     }
 
-    /** Fails although the hub has ended. */
+    /**
+     * Fail the call without using the executor, which is unavailable after the hub has
+     * stopped.
+     */
     public void end(RuntimeException reason) {
         Threads.virtual("processhub-answer").start(() -> this.future.completeExceptionally(reason));
     }
@@ -151,7 +154,7 @@ public final class OutgoingCall {
         }
         catch (JacksonException ex) {
             throw new ChildCallException(this.key, Reason.NOT_SERIALIZABLE,
-                    "child '" + this.key + "': its reply " + ArgsError.shortened(json) + " is no "
+                    "child '" + this.key + "': the reply " + ArgsError.shortened(json) + " cannot be read as "
                             + this.replyType.getTypeName() + ": " + ex.getOriginalMessage(),
                     null);
         }

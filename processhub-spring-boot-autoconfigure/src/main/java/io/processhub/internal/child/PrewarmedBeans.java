@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Beans that are built ahead, for children that are about to come here. Each is built on
- * a virtual thread of its own, and either given to the child when it starts or destroyed.
- * Safe for many threads; only those that take one wait.
+ * Creates beans in advance for children that are about to migrate to this member. Each
+ * bean is created on its own virtual thread, and is either used when the child starts or
+ * destroyed. This class is thread-safe; only taking a bean can block.
  */
 final class PrewarmedBeans {
 
@@ -43,8 +43,8 @@ final class PrewarmedBeans {
     private volatile boolean closed;
 
     /**
-     * Nothing prepared yet.
-     * @param signals hears when a bean is built, or why it cannot be
+     * Create an instance without prepared beans.
+     * @param signals notified when a bean has been created or its creation has failed
      */
     PrewarmedBeans(ChildTypes types, StateBytes states, Consumer<CoordinatorInput> signals, ExecutionMonitor monitor) {
         this.monitor = monitor;
@@ -57,14 +57,16 @@ final class PrewarmedBeans {
     }
 
     /**
-     * A bean, mostly one that was built ahead.
-     *
-     * @param spec as customizers have made it
+     * A child's bean, created either in advance or on demand.
+     * @param spec the spec after all customizers have been applied
      */
     record PreparedBean(ChildSpec spec, ChildTypes.Instance instance) {
     }
 
-    /** Builds a bean ahead. One that was built for the child before is destroyed. */
+    /**
+     * Create a bean in the background, destroying any that was prepared for the same
+     * child.
+     */
     void prepare(ChildSpec spec) {
         Preparation preparation = new Preparation(spec, new CompletableFuture<>());
         discard(this.preparations.put(spec.key(), preparation));
@@ -79,7 +81,8 @@ final class PrewarmedBeans {
         try (ExecutionMonitor.Watch _ = this.monitor.watch(key, "the creation of its bean before a move")) {
             ChildSpec customized = this.types.customize(preparation.spec());
             ChildTypes.Instance instance = this.types.create(customized);
-            // the first look at a class takes long, and the child is not away yet
+            // The first introspection is slow, so do it while the old instance still
+            // runs.
             ChildMethods.of(instance.type());
             if (instance.process() instanceof Handover<?>) {
                 this.states.prepare(HandoverType.of(instance.type()).state());
@@ -90,14 +93,14 @@ final class PrewarmedBeans {
         catch (Throwable ex) {
             this.preparations.remove(key, preparation);
             preparation.bean().completeExceptionally(ex);
-            log.warn("child {} cannot come here: its bean could not be built", key, ex);
+            log.warn("Child {} cannot move to this member because its bean could not be created.", key, ex);
             this.signals.accept(new CoordinatorInput.ChildPrepared(key, FailureText.withRoot(ex)));
         }
     }
 
     /**
-     * The bean that was prepared for a child, or one that is built now.
-     * @throws Exception whatever kept the bean from being built
+     * Return the bean that was prepared for a child, or create one now.
+     * @throws Exception if the bean cannot be created
      */
     PreparedBean takeOrBuild(ChildSpec spec) throws Exception {
         PreparedBean prepared = take(spec);
@@ -109,9 +112,12 @@ final class PrewarmedBeans {
     }
 
     /**
-     * Takes the bean that was prepared for a child; null if there is none, or it was
-     * built for other arguments. Waits for one that is being built.
-     * @throws InterruptedException if the child has to stop; the bean is destroyed
+     * Remove and return the bean that was prepared for a child, waiting if it is still
+     * being created.
+     * @return the bean, or {@code null} if there is none or it was created for another
+     * spec
+     * @throws InterruptedException if the child has to stop, in which case the bean is
+     * destroyed
      */
     @Nullable PreparedBean take(ChildSpec spec) throws InterruptedException {
         Preparation preparation = this.preparations.remove(spec.key());
@@ -131,7 +137,7 @@ final class PrewarmedBeans {
         }
     }
 
-    /** The child does not come. */
+    /** Destroy the prepared bean of a child whose migration was canceled. */
     void discard(ChildKey key) {
         discard(this.preparations.remove(key));
     }
@@ -144,17 +150,17 @@ final class PrewarmedBeans {
         }
     }
 
-    /** Calls the destroy callbacks of a bean, and survives them. */
+    /** Invoke a bean's destroy callbacks, and log any exception. */
     static void destroy(ChildKey key, ChildTypes.Instance instance) {
         try {
             instance.destroy();
         }
         catch (RuntimeException | Error ex) {
-            log.warn("child {}: its bean could not be destroyed properly", key, ex);
+            log.warn("Failed to destroy the bean of child {}.", key, ex);
         }
     }
 
-    /** No child comes any more. */
+    /** Destroy all prepared beans, including any that are prepared later. */
     void close() {
         this.closed = true;
         this.preparations.keySet().forEach(this::discard);

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells one incarnation of a child its roles, in order and one at a time: the first one
- * before it runs, later ones beside it. Safe for many threads; no lock is held while the
- * child is told.
+ * Notifies one incarnation of its roles, in order and one at a time. The initial role is
+ * delivered before the {@code run} method starts, and later roles concurrently with it.
+ * This class is thread-safe, and holds no lock while it invokes the child.
  */
 final class RoleSignals {
 
@@ -31,15 +31,15 @@ final class RoleSignals {
 
     private @Nullable RoleAware child;
 
-    /** Who tells at the moment. */
+    /** The thread that is currently delivering notifications. */
     private @Nullable Thread telling;
 
     private boolean closed;
 
     /**
-     * Signals to an incarnation whose bean is not built yet.
-     * @param name of the child, for its threads
-     * @param wanted which roles are told
+     * Create an instance for an incarnation whose bean has not been created yet.
+     * @param name the prefix for thread names
+     * @param wanted selects the roles of which the child is notified
      */
     RoleSignals(ChildKey key, String name, Predicate<Role> wanted) {
         this.key = key;
@@ -47,7 +47,7 @@ final class RoleSignals {
         this.name = name;
     }
 
-    /** It has this role from now on. */
+    /** Queue a notification of a new role. */
     synchronized void add(Role role) {
         if (!this.closed && this.wanted.test(role)) {
             this.waiting.add(role);
@@ -57,7 +57,9 @@ final class RoleSignals {
         }
     }
 
-    /** The bean is built: tells it what it has missed, on this thread. */
+    /**
+     * Deliver the queued notifications to the newly created bean on the current thread.
+     */
     void open(Object bean) {
         if (bean instanceof RoleAware aware) {
             synchronized (this) {
@@ -92,11 +94,11 @@ final class RoleSignals {
             Thread.currentThread().interrupt();
         }
         catch (Throwable ex) {
-            log.warn("child {} failed when it was told that it is {}; it goes on", this.key, role, ex);
+            log.warn("Child {} threw an exception in onRole({}); it keeps running.", this.key, role, ex);
         }
     }
 
-    /** The child has to stop: nothing more is told, and whoever tells is interrupted. */
+    /** Stop delivering notifications, and interrupt a delivery in progress. */
     synchronized void close() {
         this.closed = true;
         if (this.telling != null) {
@@ -104,7 +106,7 @@ final class RoleSignals {
         }
     }
 
-    /** Closes, and waits until nobody tells any more, for as long as that takes. */
+    /** Close this instance and wait indefinitely for a delivery in progress to end. */
     synchronized void end() {
         close();
         while (this.telling != null && this.telling != Thread.currentThread() && !JvmExit.isCalledBy(this.telling)) {

@@ -3,24 +3,31 @@ package io.processhub.internal.child;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Whether this member is about to leave. What its children throw from then on is no
- * failure of theirs: what they use may be closing. Safe for many threads.
+ * Indicates that this member is shutting down. From then on, an exception from a child
+ * does not count as a failure, because the beans that it uses may be closing. This class
+ * is thread-safe.
  */
 public final class ShutdownFlag {
 
     private final AtomicBoolean begun = new AtomicBoolean();
 
-    /** Answers whether this is the first one to say so. */
+    /** Set the flag, and return whether this call was the first to do so. */
     public boolean begin() {
         return this.begun.compareAndSet(false, true);
     }
 
-    /** Also when the JVM ends, whose hooks close things side by side. */
+    /**
+     * Return whether the flag is set or the JVM is exiting. Other shutdown hooks run
+     * concurrently, and may close resources before the flag is set.
+     */
     public boolean isUnderWay() {
         return this.begun.get() || isJvmEnding();
     }
 
-    /** There is no question for it, but hooks cannot be taken away any more. */
+    /**
+     * Return whether the JVM is exiting. The JDK has no API for this, but rejects the
+     * removal of shutdown hooks once the shutdown has begun.
+     */
     private static boolean isJvmEnding() {
         try {
             Runtime.getRuntime().removeShutdownHook(new Thread());

@@ -41,9 +41,9 @@ import tools.jackson.databind.JacksonModule;
 import org.springframework.core.ResolvableType;
 
 /**
- * One child without a hub, for tests: it lives and is called as it is in a hub, and
- * whoever holds it says what the hub would say. Arguments, states and calls are written
- * as for another member. May be used from any thread.
+ * Runs one child without a hub, for tests. The child has the same lifecycle and call
+ * handling as in a hub, while the test takes the place of the coordinator. Arguments,
+ * state and calls are serialized as if for another member. This class is thread-safe.
  */
 public final class StandaloneChildRunner {
 
@@ -80,13 +80,13 @@ public final class StandaloneChildRunner {
     private Claim claim;
 
     /**
-     * A child that has not begun.
-     * @param spec what it may know of itself
-     * @param child what is called
-     * @param type the child's class, if {@code child} is a proxy of it
-     * @param state with which it begins; null if there is none
-     * @throws IllegalArgumentException if the arguments do not fit
-     * @throws io.processhub.ChildStateException if the state cannot be written
+     * Create a runner for a child that has not started yet.
+     * @param spec the spec that the child's context exposes
+     * @param child the instance to run and call
+     * @param type the child's class, which differs from that of {@code child} for a proxy
+     * @param state the initial state, or {@code null} if there is none
+     * @throws IllegalArgumentException if the arguments do not match the child's type
+     * @throws io.processhub.ChildStateException if the state cannot be serialized
      */
     public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
             @Nullable Object state) {
@@ -94,8 +94,8 @@ public final class StandaloneChildRunner {
     }
 
     /**
-     * A child that has not begun.
-     * @param modules of the application, for its values
+     * Create a runner for a child that has not started yet.
+     * @param modules the application's Jackson modules
      */
     public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
             @Nullable Object state, List<JacksonModule> modules) {
@@ -121,14 +121,17 @@ public final class StandaloneChildRunner {
                 host, new PrewarmedBeans(types, this.bytes, this::hear, host.monitor()), (_) -> true);
     }
 
-    /** A function does not say what it takes. */
+    /**
+     * Resolve the argument type. A lambda does not declare it, so the class of the actual
+     * arguments is used instead.
+     */
     private static ResolvableType argsType(Class<?> type, @Nullable Object args) {
         ResolvableType declared = ResolvableType.forClass(type).as(ChildProcess.class).getGeneric(0);
         return (declared.resolve() == null && args != null) ? ResolvableType.forClass(args.getClass()) : declared;
     }
 
     private static void giveBack(List<IncomingCall> calls) {
-        calls.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "it was stopped or has ended"));
+        calls.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped or has ended"));
     }
 
     private void hear(CoordinatorInput signal) {
@@ -146,19 +149,20 @@ public final class StandaloneChildRunner {
         this.incarnation.start();
     }
 
-    /** Tells it to stop, without waiting. */
+    /** Request an orderly stop without waiting for the child to end. */
     public void stop() {
         this.incarnation.stop(true);
     }
 
-    /** How it ends, when it has. */
+    /** Return a future that completes with the exit reason. */
     public CompletableFuture<ExitReason> end() {
         return this.end.copy();
     }
 
     /**
-     * Tells it to pause so that it can move, and to hand over its state.
-     * @return null when it has ended, or why it goes on
+     * Pause the child and hand over its state, as for a move.
+     * @return a future that completes with {@code null} when the child has ended, or with
+     * the reason why it keeps running
      */
     public CompletableFuture<@Nullable String> move() {
         this.incarnation.freezing().begin(new Effect.FreezeChild(this.key, 1, 1, true, false), () -> {
@@ -167,8 +171,8 @@ public final class StandaloneChildRunner {
     }
 
     /**
-     * Gives it another role, under a new epoch if it becomes active. The answer is
-     * complete when it has the role, or has ended.
+     * Change the child's role. A promotion increments the epoch.
+     * @return a future that completes when the child has the role or has ended
      */
     public synchronized CompletableFuture<@Nullable Void> follow(Role role) {
         if (role == this.claim.role()) {
@@ -186,25 +190,26 @@ public final class StandaloneChildRunner {
         return this.incarnation.context().role();
     }
 
-    /** It may not act from now on, and is not told. */
+    /** Expire the child's lease without interrupting the child. */
     public synchronized void loseLease() {
         this.leaseLost = true;
-        // its own limit: for the lease of a member a child would wait a little
+        // Use the child's individual limit, because it would wait for a renewal of the
+        // member's lease.
         this.incarnation.claim().limit(this.claim.epoch(), this.clock.instant());
     }
 
-    /** Whether what it wants to keep is kept. */
+    /** Return whether the child's checkpoints are currently persisted. */
     public boolean keepsStates() {
         return !this.leaseLost && role() == Role.ACTIVE;
     }
 
-    /** The newest state that was written; null if none was. */
+    /** Return the latest persisted state, or {@code null} if there is none. */
     public @Nullable Object state() {
         byte[] newest = this.states.bytes();
         return (newest != null) ? this.bytes.read(this.key, newest, this.handover.state()) : null;
     }
 
-    /** A state as the next incarnation would get it. */
+    /** Serialize and deserialize a state, to obtain it as the next incarnation would. */
     public Object copy(Object state) {
         return this.bytes.read(this.key, this.bytes.write(this.key, state, this.handover.state()),
                 this.handover.state());
@@ -214,14 +219,16 @@ public final class StandaloneChildRunner {
         return this.incarnation.stack();
     }
 
-    /** Asks it as {@link io.processhub.ProcessHubOperations#ask} does. */
+    /**
+     * Send a message to the child, like {@link io.processhub.ProcessHubOperations#ask}.
+     */
     @SuppressWarnings("unchecked")
     public <R extends @Nullable Object> CompletableFuture<R> ask(Object message, Class<R> reply, Duration timeout) {
         return (CompletableFuture<R>) call(this.key, new ChildClient.Signature(ChildMethods.RECEIVE, MESSAGE, reply),
                 new Object[] { message }, timeout);
     }
 
-    /** The child as an interface that its class implements. */
+    /** Return a client proxy for an interface that the child implements. */
     public <T> T client(Class<T> api) {
         return ChildClient.of(api, this.key, null, this::call, this.json);
     }
@@ -293,7 +300,7 @@ public final class StandaloneChildRunner {
 
     }
 
-    /** Whoever wants to know its role is told each. */
+    /** A strategy that notifies a role-aware child of every role. */
     private final class Roles implements RedundancyStrategy {
 
         @Override
@@ -306,7 +313,9 @@ public final class StandaloneChildRunner {
             return (owner == 0) ? Role.ACTIVE : Role.PASSIVE;
         }
 
-        /** Asked when the child has another role. */
+        /**
+         * Called when the child's role has changed, which completes the pending future.
+         */
         @Override
         public boolean signals(Role role) {
             StandaloneChildRunner.this.followed.complete(null);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A bean that has state, and its state as bytes. What it is asked for a move it has to
- * answer in time. Safe for many threads as far as the bean is.
+ * Adapts a {@link Handover} bean to serialized state, and applies a timeout to the
+ * callbacks that are invoked for a move. This class is as thread-safe as the bean.
  */
 final class StatefulBean {
 
@@ -39,8 +39,8 @@ final class StatefulBean {
     private final Duration limit;
 
     /**
-     * Bean without a state yet.
-     * @param limit longest time that it may take for an answer
+     * Create an adapter for a bean whose state has not been restored yet.
+     * @param limit the timeout for each callback
      */
     @SuppressWarnings("unchecked")
     StatefulBean(ChildKey key, Handover<?> bean, ChildTypes.Instance built, StateBytes bytes, Duration limit) {
@@ -52,8 +52,10 @@ final class StatefulBean {
     }
 
     /**
-     * Gives the bean a state; answers whether it took it, and does not begin without.
-     * @throws ChildStateException if it cannot be read
+     * Import a serialized state into the bean.
+     * @return {@code false} if the state is unreadable and the bean chose to start
+     * without it
+     * @throws ChildStateException if the state is unreadable and the bean requires it
      */
     boolean restore(byte[] newest) {
         Object state = read(newest);
@@ -63,7 +65,10 @@ final class StatefulBean {
         return state != null;
     }
 
-    /** Null if the child wants to begin without it. */
+    /**
+     * Deserialize a state, returning {@code null} if the bean chooses to start without
+     * it.
+     */
     private @Nullable Object read(byte[] newest) {
         try {
             return this.bytes.read(this.key, newest, this.type.state());
@@ -71,27 +76,27 @@ final class StatefulBean {
         catch (ChildStateException ex) {
             if (!this.bean.beginsWithout(ex)) {
                 throw new ChildStateException(this.key,
-                        "it cannot be read as " + this.type.state().getTypeName() + ": "
+                        "the checkpoint cannot be read as " + this.type.state().getTypeName() + ": "
                                 + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
-                                + "; it stays as it is until the child's class can read it or says that it begins"
-                                + " without it, or the child is stopped and started anew",
+                                + "; it is retained until the child's class can read it, beginsWithout returns true,"
+                                + " or the child is stopped and started again",
                         ex);
             }
-            log.warn("child {} begins without the state that is kept, as its class wants it to: {}", this.key,
+            log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}", this.key,
                     ex.getMessage());
             return null;
         }
     }
 
     /**
-     * The bytes of one of its states.
-     * @throws ChildStateException if it cannot be kept
+     * Serialize a state of the bean.
+     * @throws ChildStateException if the state cannot be saved
      */
     byte[] write(@Nullable Object state) {
         return this.bytes.write(this.key, state, this.type.state());
     }
 
-    /** Does beforehand what takes long for the first state of its type. */
+    /** Warm up the serializer, which is slow for the first state of a type. */
     void prepare() {
         this.bytes.prepare(this.type.state());
     }
@@ -100,19 +105,20 @@ final class StatefulBean {
         return this.bytes.isPrepared(this.type.state());
     }
 
-    /** Whether it wants to be asked before it moves. */
+    /** Return whether the bean overrides {@link Handover#readyToMove()}. */
     boolean consents() {
         return this.type.consents();
     }
 
-    /** Whether it says how to unite two states. */
+    /** Return whether the bean overrides {@link Handover#merge}. */
     boolean merges() {
         return this.type.merges();
     }
 
     /**
-     * Asks whether it agrees to move. What fails or is late does not agree.
-     * @return why not, null if it does
+     * Check whether the bean is ready to move. An exception or timeout counts as not
+     * ready.
+     * @return the reason why the child cannot move, or {@code null} if it can
      */
     @Nullable String objection() throws InterruptedException {
         try {
@@ -124,14 +130,14 @@ final class StatefulBean {
     }
 
     /**
-     * The state that it has now.
-     * @throws ChildStateException if it fails or is late
+     * Export and serialize the bean's current state.
+     * @throws ChildStateException if the export fails or times out
      */
     byte[] export() throws InterruptedException {
         return inTime("exportState", () -> write(this.bean.exportState()));
     }
 
-    /** Unites its state with another one, and answers the result. */
+    /** Merge another state into the bean's state, and return the result. */
     Object merge(byte[] theirs) {
         Object other = this.bytes.read(this.key, theirs, this.type.state());
         Object merged = this.bean.merge(this.bean.exportState(), other);
@@ -139,7 +145,10 @@ final class StatefulBean {
         return merged;
     }
 
-    /** Code of the application, which may fail or take for ever. */
+    /**
+     * Run application code on a separate thread with a timeout, because it may never
+     * return.
+     */
     @SuppressWarnings("ThreadPriorityCheck")
     private <T> T inTime(String what, Supplier<T> call) throws InterruptedException {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -155,7 +164,8 @@ final class StatefulBean {
                 answer.completeExceptionally(ex);
             }
         });
-        // mostly done by then; a thread that waits for a time wakes a timer twice
+        // The task usually completes during the yield. That avoids a timed wait, which
+        // would wake a timer thread twice.
         Thread.yield();
         try {
             return answer.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);

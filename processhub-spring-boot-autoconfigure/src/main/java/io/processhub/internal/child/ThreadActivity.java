@@ -3,9 +3,9 @@ package io.processhub.internal.child;
 import java.util.List;
 
 /**
- * What a thread is doing, as far as its stack shows. An interrupt is safe only while the
- * thread is idle: it closes the socket that a virtual thread is blocked on, and a thread
- * that is not waiting keeps it pending until its next I/O.
+ * Classifies what a thread is doing, based on its stack trace. An interrupt is safe only
+ * while the thread is idle: it closes the socket on which a virtual thread is blocked,
+ * and for a thread that is not waiting it remains pending until the next I/O operation.
  */
 enum ThreadActivity {
 
@@ -18,7 +18,7 @@ enum ThreadActivity {
     /** Computing, or in a wait that cannot be interrupted. */
     BUSY;
 
-    /** Code that waits on behalf of its caller. */
+    /** Class name prefixes of runtime code that waits on behalf of its caller. */
     private static final List<String> RUNTIME = List.of("java.", "javax.", "jdk.", "sun.",
             "reactor.core.publisher.Blocking");
 
@@ -46,7 +46,7 @@ enum ThreadActivity {
             }
             parked &= !isUninterruptible(frame);
         }
-        // It may have woken up while its stack was read.
+        // Recheck the state, because the thread may have woken while its stack was read.
         Thread.State state = thread.getState();
         return (parked && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)) ? IDLE : BUSY;
     }

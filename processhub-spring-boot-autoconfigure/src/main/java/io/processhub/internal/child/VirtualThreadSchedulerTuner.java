@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sees to it that virtual threads go on, and with them answers, time limits and all other
- * children, when some of them compute or are pinned and do not let go of their carriers:
- * the scheduler gets one carrier more at a time until others run again, and fewer when
- * they are not needed any more. One watch for all hubs of a JVM, on a thread of the
- * machine.
+ * Keeps virtual threads running when CPU-bound or pinned threads occupy all carriers.
+ * Responses, timeouts and all other children depend on virtual threads.
+ * <p>
+ * The tuner gradually raises the scheduler's parallelism until other threads run again,
+ * and lowers it when the extra carriers are no longer needed. A single platform thread
+ * does this for all hubs in the JVM.
  */
 public final class VirtualThreadSchedulerTuner {
 
@@ -29,19 +30,24 @@ public final class VirtualThreadSchedulerTuner {
 
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
-    /** Looks without need after which a carrier is taken back. */
+    /**
+     * The number of consecutive checks with a spare carrier after which one is removed.
+     */
     private static final int CALM = 50;
 
-    /** Most that are lent at a time. */
+    /** The maximum number of carriers to add in one step. */
     private static final int MOST_AT_ONCE = 4;
 
-    /** More would not help, whatever the reason. */
+    /**
+     * The maximum total number of added carriers. More would not help, whatever the
+     * cause.
+     */
     private static final int MOST_LENT = 64;
 
-    /** At one look; the next one goes on. */
+    /** The maximum number of no-op threads that {@link #nudge()} starts per check. */
     private static final int MOST_NUDGES = 1000;
 
-    /** Whether a child has got a carrier since the last look. */
+    /** Whether a thread of a child has started since the last check. */
     private static volatile boolean moving;
 
     private final List<Runnable> looks = new CopyOnWriteArrayList<>();
@@ -63,7 +69,10 @@ public final class VirtualThreadSchedulerTuner {
     private VirtualThreadSchedulerTuner() {
     }
 
-    /** Watches while there is somebody who wants to look, too, ten times a second. */
+    /**
+     * Register a task to run ten times a second, and start the monitoring thread if
+     * necessary.
+     */
     public synchronized void add(Runnable look) {
         this.looks.add(look);
         if (this.thread == null) {
@@ -71,7 +80,7 @@ public final class VirtualThreadSchedulerTuner {
         }
     }
 
-    /** Whether there are threads that do not let go of their carriers. */
+    /** Return whether carriers are starved or extra carriers are still in use. */
     boolean areShort() {
         return this.lent > 0 || this.starved;
     }
@@ -90,14 +99,17 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     /**
-     * Called by virtual threads that begin: many that wait for their turns are no reason
-     * for more carriers while they get them.
+     * Record that a virtual thread has started. A long scheduler queue is no reason to
+     * add carriers as long as the queued threads make progress.
      */
     static void goOn() {
         moving = true;
     }
 
-    /** Ends when nobody looks any more, and all is as it was. */
+    /**
+     * Return whether the monitoring thread can exit, because no tasks remain and the
+     * original parallelism has been restored.
+     */
     private synchronized boolean isOver() {
         boolean over = this.looks.isEmpty() && this.lent == 0;
         if (over) {
@@ -118,23 +130,25 @@ public final class VirtualThreadSchedulerTuner {
                 }
                 boolean ranNow = goOn || moving;
                 moving = false;
-                // One look also sees a collection of garbage, or a busy machine. A
-                // carrier that was lent for that would stay, and compete with the others,
-                // while there is work.
+                // Require two consecutive stalls, because a single one may be due to
+                // garbage collection or a busy machine. A carrier added for that would
+                // remain, and compete with the others, for as long as there is work.
                 adapt(ranNow || ranBefore);
                 ranBefore = ranNow;
                 this.looks.forEach(Runnable::run);
             }
             catch (InterruptedException ex) {
-                log.debug("nobody interrupts this thread", ex);
+                log.debug("Ignoring an unexpected interrupt of the carrier monitoring thread.", ex);
             }
             catch (RuntimeException | LinkageError ex) {
-                log.debug("virtual threads could not be watched", ex);
+                log.debug("Failed to monitor virtual threads; will retry.", ex);
             }
         }
     }
 
-    /** A virtual thread answers as soon as there is a carrier for it. */
+    /**
+     * Start a virtual thread that sets the returned flag as soon as it gets a carrier.
+     */
     private static AtomicBoolean ask() {
         AtomicBoolean answered = new AtomicBoolean();
         Threads.virtual("processhub-carrier-free").start(() -> answered.set(true));
@@ -162,9 +176,10 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     /**
-     * The scheduler makes a carrier that it was allowed only when a thread comes to a
-     * queue that is empty or full. None of them becomes empty while all carriers are
-     * taken, so one is filled with threads that do nothing.
+     * Force the scheduler to create the additional carriers that it is allowed. It
+     * creates one only when a task is submitted to a queue that is empty or full. No
+     * queue becomes empty while all carriers are occupied, so fill one with no-op
+     * threads.
      */
     private static void nudge() {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
@@ -180,24 +195,24 @@ public final class VirtualThreadSchedulerTuner {
         return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     }
 
-    /** Whether no virtual thread runs at this moment. */
+    /** Return whether no virtual thread is currently mounted. */
     static boolean areIdle() {
         return scheduler().getMountedVirtualThreadCount() == 0;
     }
 
-    /** Whether one would be free still if there were one less. */
+    /** Return whether a carrier would still be free if one were removed. */
     private static boolean isOneIdle() {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
         return scheduler.getMountedVirtualThreadCount() <= scheduler.getParallelism() - 2;
     }
 
-    /** Only one thread watches. */
+    /** Adjust the scheduler's parallelism. Called only by the monitoring thread. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     private void change(int by) {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
         scheduler.setParallelism(scheduler.getParallelism() + by);
         this.lent += by;
-        log.debug("virtual threads have {} carriers now, {} more than they had", scheduler.getParallelism(), this.lent);
+        log.debug("Changed the virtual thread scheduler's parallelism to {} ({} above the original).", scheduler.getParallelism(), this.lent);
     }
 
 }

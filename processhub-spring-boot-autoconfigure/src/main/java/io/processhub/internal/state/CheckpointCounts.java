@@ -1,13 +1,13 @@
 package io.processhub.internal.state;
 
 /**
- * States of children that this member was to keep, since its hub was made.
- *
- * @param taken handed in by children
- * @param written in the store, and backed up; fewer than taken, since only the newest of
- * several is written
- * @param refused because a later claim has the child
- * @param failed attempts that had no answer or a bad one; each is made again
+ * The checkpoint statistics of this member since its hub was created.
+ * @param taken the checkpoints that children submitted
+ * @param written the checkpoints that were stored and backed up; can be fewer than {@code
+ * taken}, because only the latest of several pending checkpoints is written
+ * @param refused the checkpoints that were rejected because a newer claim owns the child
+ * or because they could not be serialized
+ * @param failed the write attempts that failed or timed out; each is retried
  */
 public record CheckpointCounts(long taken, long written, long refused, long failed) {
 }

@@ -16,13 +16,14 @@ import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states that the incarnations of a child under one claim have kept: the newest one
- * that is not written yet, and one thread that writes it while there is one; none for a
- * state that somebody waits for, unless it has to be tried again. Safe for many threads.
+ * Writes the checkpoints of a child's incarnations under one claim. Only the latest
+ * unwritten checkpoint is retained, and a background thread runs for as long as there is
+ * one. A synchronous write needs no background thread unless it has to be retried. This
+ * class is thread-safe.
  */
 public final class CheckpointLane {
 
-    /** After an attempt without a good answer. */
+    /** The delay before a failed write is retried. */
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final StateClaim claim;
@@ -42,12 +43,12 @@ public final class CheckpointLane {
 
     private long writtenVersion;
 
-    /** The greatest that was ever sent. */
+    /** The highest version that has been sent to the store. */
     private long version;
 
     private boolean writing;
 
-    /** Something was sent that may be carried out later. */
+    /** Whether the last write had no valid response, so the store may still apply it. */
     private boolean uncertain;
 
     private boolean refused;
@@ -67,12 +68,12 @@ public final class CheckpointLane {
     }
 
     /**
-     * An incarnation begins.
-     * @param version of what is in the store
-     * @param allowed whether it may write; may wait for a moment
-     * @param whenRefused called once if a later claim has the child, with its epoch
-     * @return what an earlier incarnation has kept that is newer than that, written by
-     * now or not; null if nothing
+     * Attach a new incarnation.
+     * @param version the version of the state in the store
+     * @param allowed whether the incarnation may write; may block briefly
+     * @param whenRefused called once with the newer epoch if another claim owns the child
+     * @return a checkpoint of an earlier incarnation that is newer than {@code version},
+     * whether or not it has been written since, or {@code null} if there is none
      */
     public synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
         this.allowed = allowed;
@@ -83,7 +84,7 @@ public final class CheckpointLane {
         return (this.newest == null && this.writtenVersion > version) ? this.written : this.newest;
     }
 
-    /** Takes a state that replaces what is not written yet. */
+    /** Queue a checkpoint, replacing any that has not been written yet. */
     public synchronized void put(byte[] state) {
         this.newest = state;
         this.all.taken();
@@ -112,7 +113,7 @@ public final class CheckpointLane {
             done = true;
         }
         catch (InterruptedException ex) {
-            // nobody does that; whoever waits has a limit
+            // Not expected. Threads that wait for the write have a timeout.
             Thread.currentThread().interrupt();
         }
         finally {
@@ -122,7 +123,7 @@ public final class CheckpointLane {
         }
     }
 
-    /** Another thread may begin with the next state. */
+    /** Mark the writer as idle, so that the next checkpoint starts a new thread. */
     private synchronized void stopWriting() {
         this.writing = false;
         notifyAll();
@@ -151,7 +152,10 @@ public final class CheckpointLane {
         return goesOn;
     }
 
-    /** Null if the next incarnation has to be asked. */
+    /**
+     * Return whether to continue writing, or {@code null} if a new incarnation has been
+     * attached and its permission has to be checked instead.
+     */
     private synchronized @Nullable Boolean goesOn(BooleanSupplier asked, boolean may) {
         if (!may && asked != this.allowed) {
             return null;
@@ -163,7 +167,7 @@ public final class CheckpointLane {
         return due;
     }
 
-    /** Writes whatever is the newest by now. */
+    /** Write the latest checkpoint and wait for the response. */
     private void attempt() throws InterruptedException {
         try {
             send().toCompletableFuture().get();
@@ -190,7 +194,7 @@ public final class CheckpointLane {
         }
     }
 
-    /** Answers whether the claim is refused from now on. */
+    /** Apply the store's response, and return whether it has rejected the claim. */
     private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state) {
         if (stamp == null) {
             this.uncertain = true;
@@ -218,13 +222,14 @@ public final class CheckpointLane {
     }
 
     /**
-     * Writes a state, and waits until it is written; answers whether it is.
+     * Write a state and wait for the result.
+     * @return whether the state was written before the timeout
      * @throws InterruptedException if the thread is interrupted
      */
     public boolean putAndAwait(byte[] state, Duration longest) throws InterruptedException {
         long begin = System.nanoTime();
         if (this.allowed.getAsBoolean() && putIfIdle(state)) {
-            // what is waited for needs no thread, unless it has to be tried again
+            // A synchronous write needs no background thread unless it has to be retried.
             awaitAnswer(send().handle((done, failure) -> {
                 sent();
                 return true;
@@ -236,13 +241,16 @@ public final class CheckpointLane {
         return awaitWritten(state, longest.minusNanos(System.nanoTime() - begin));
     }
 
-    /** A future wakes a virtual thread itself, a monitor has another thread do it. */
+    /**
+     * Wait on the future rather than the monitor. A future wakes a virtual thread
+     * directly, whereas a monitor needs another thread to do so.
+     */
     private static void awaitAnswer(CompletionStage<?> answer, Duration longest) throws InterruptedException {
         try {
             answer.toCompletableFuture().get(longest.toNanos(), TimeUnit.NANOSECONDS);
         }
         catch (ExecutionException | TimeoutException ex) {
-            // what is written by now is found out next
+            // The caller checks next whether the state was written.
         }
     }
 
@@ -271,8 +279,9 @@ public final class CheckpointLane {
     }
 
     /**
-     * Ends writing, as soon as nothing is left to be written; answers whether nothing is.
-     * An interrupt does not cut that short: it would cost the last state.
+     * Wait for pending writes, and then stop writing. An interrupt does not end the wait,
+     * because the last checkpoint would be lost.
+     * @return whether no unwritten checkpoint remains
      */
     public synchronized boolean flush(Duration longest) {
         long end = System.nanoTime() + longest.toNanos();
@@ -312,12 +321,12 @@ public final class CheckpointLane {
         }
     }
 
-    /** Whether the store has all, and nothing is on its way. */
+    /** Return whether all checkpoints are stored and no write is in flight. */
     synchronized boolean isClean() {
         return this.newest == null && !this.writing && !this.uncertain;
     }
 
-    /** The incarnation has ended, at this time of {@link System#nanoTime()}. */
+    /** Record the {@link System#nanoTime()} at which the incarnation ended. */
     synchronized void left(long nanos) {
         this.leftAt = nanos;
     }

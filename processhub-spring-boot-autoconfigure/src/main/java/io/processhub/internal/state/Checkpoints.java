@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * All states that this member's children write. Few are on their way at the same time,
- * however many children there are. What an incarnation could not get written stays here
- * for the next one. Safe for many threads.
+ * Manages the checkpoint writes of all children on this member. It limits the number of
+ * concurrent writes regardless of the number of children, and retains a checkpoint that
+ * an incarnation could not write for the next incarnation. This class is thread-safe.
  */
 public final class Checkpoints {
 
     private static final Logger log = EscapingLogger.of(Checkpoints.class);
 
-    /** States on their way to the store that nobody waits for. */
+    /** The maximum number of background writes in flight. */
     static final int MOST_AT_ONCE = 256;
 
-    /** How long what was not written waits for the next incarnation. */
+    /** How long an unwritten checkpoint is retained for the next incarnation. */
     private static final Duration MEMORY = Duration.ofMinutes(10);
 
     private final StateKeeping keeping;
@@ -64,14 +64,18 @@ public final class Checkpoints {
     }
 
     /**
-     * What children of a claim write, with what an earlier incarnation left unwritten.
+     * Return the writer for a claim, including any checkpoint that an earlier incarnation
+     * left unwritten.
      */
     public CheckpointLane lane(StateClaim claim) {
         CheckpointLane earlier = this.left.remove(claim.key());
         return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointLane(claim, this);
     }
 
-    /** Keeps what could not be written for the next incarnation under the same claim. */
+    /**
+     * Retain a writer with an unwritten checkpoint for the next incarnation under the
+     * same claim.
+     */
     public void leave(CheckpointLane lane) {
         long now = System.nanoTime();
         this.left.values().removeIf((other) -> now - other.leftAt() > MEMORY.toNanos());
@@ -81,12 +85,15 @@ public final class Checkpoints {
         }
     }
 
-    /** One for each state that is on its way and that nobody waits for. */
+    /** Return the semaphore that limits background writes. */
     Semaphore permits() {
         return this.permits;
     }
 
-    /** Sends a state to the store; null if there is no answer, or a bad one. */
+    /**
+     * Send a state to the store. The returned stage completes with {@code null} if the
+     * write fails or times out.
+     */
     CompletionStage<StateStore.@Nullable Stamp> save(StateClaim claim, long version, byte[] state) {
         try {
             return store().save(claim, version, state)
@@ -99,7 +106,7 @@ public final class Checkpoints {
 
     private StateStore.@Nullable Stamp failed(StateClaim claim, Throwable failure) {
         this.failed.increment();
-        log.debug("state of child {} could not be written; tried again", claim.key(), failure);
+        log.debug("Failed to write a checkpoint of child {}; will retry.", claim.key(), failure);
         return null;
     }
 
@@ -111,7 +118,10 @@ public final class Checkpoints {
         this.written.increment();
     }
 
-    /** A state was not taken: it cannot be kept, or another claim is valid. */
+    /**
+     * Count a checkpoint that could not be serialized or was rejected because another
+     * claim owns the child.
+     */
     public void refused() {
         this.refused.increment();
     }

@@ -3,24 +3,23 @@ package io.processhub.internal.state;
 import java.time.Duration;
 
 /**
- * How a child hands over its state when it moves.
- *
- * @param dataWait how long a child may take to export its state and to have it kept; also
- * how long it may take to say whether it is ready to move, and how long its last
- * checkpoint is awaited when it ends; more than 0
- * @param onFailure what follows if it does not succeed
+ * Settings for handing over a child's state when the child moves.
+ * @param dataWait the timeout for exporting and storing the state, which also applies to
+ * {@code readyToMove} and to writing the last checkpoint when a child ends; must be
+ * positive
+ * @param onFailure the action to take if the handover fails
  */
 public record HandoverSettings(Duration dataWait, OnFailure onFailure) {
 
     public static final HandoverSettings DEFAULT = new HandoverSettings(Duration.ofSeconds(3), OnFailure.STAY);
 
-    /** What follows if the state of a child cannot be handed over. */
+    /** The action to take if a child's state cannot be handed over. */
     public enum OnFailure {
 
-        /** The child goes on where it is. */
+        /** The child keeps running on its current member. */
         STAY,
 
-        /** It moves, and begins there from its last checkpoint, or anew. */
+        /** The child moves, and starts from its last checkpoint or from scratch. */
         MOVE_WITHOUT_STATE
 
     }

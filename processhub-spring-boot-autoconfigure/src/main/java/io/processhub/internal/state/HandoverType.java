@@ -10,17 +10,16 @@ import io.processhub.internal.json.PerType;
 import org.springframework.core.ResolvableType;
 
 /**
- * What the class of a bean says about its {@link Handover}.
- *
- * @param state type of its states
- * @param consents whether it wants to be asked before it moves
- * @param merges whether it says how to unite two states
+ * Describes how a bean class implements {@link Handover}.
+ * @param state the type of the state
+ * @param consents whether the class overrides {@link Handover#readyToMove()}
+ * @param merges whether the class overrides {@link Handover#merge}
  */
 public record HandoverType(Type state, boolean consents, boolean merges) {
 
     private static final PerType<HandoverType> KNOWN = new PerType<>(HandoverType::look);
 
-    /** Of a bean that is declared as a type. */
+    /** Return the cached description of the given bean type. */
     public static HandoverType of(ResolvableType type) {
         return KNOWN.get(type);
     }

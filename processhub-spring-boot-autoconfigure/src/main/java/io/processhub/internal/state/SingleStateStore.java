@@ -10,22 +10,22 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the only child there is, in memory, for tests. May be used from any
- * thread.
+ * An in-memory {@link StateStore} for a single child, for tests. This class is
+ * thread-safe.
  */
 public final class SingleStateStore implements StateStore {
 
     private @Nullable StoredState state;
 
     /**
-     * Store of one child.
-     * @param state with which it begins; null if there is none
+     * Create a store.
+     * @param state the initial state, or {@code null} if there is none
      */
     public SingleStateStore(@Nullable StoredState state) {
         this.state = state;
     }
 
-    /** The newest state; null if none was saved. */
+    /** Return the latest state, or {@code null} if none was saved. */
     public synchronized byte @Nullable [] bytes() {
         return (this.state != null) ? this.state.bytes() : null;
     }

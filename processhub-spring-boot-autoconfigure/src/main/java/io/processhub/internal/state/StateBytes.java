@@ -12,7 +12,9 @@ import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** States of children as bytes that are not too many, and back. */
+/**
+ * Serializes and deserializes the state of children, and enforces the maximum state size.
+ */
 public final class StateBytes {
 
     private static final Logger log = EscapingLogger.of(StateBytes.class);
@@ -23,7 +25,7 @@ public final class StateBytes {
 
     private final Set<Type> prepared = ConcurrentHashMap.newKeySet();
 
-    /** Kinds of states that were written and read again. */
+    /** The state types that have passed a serialization round trip. */
     private final Set<Kind> proven = ConcurrentHashMap.newKeySet();
 
     public StateBytes(StateSerializer serializer, int maxSize) {
@@ -35,8 +37,8 @@ public final class StateBytes {
     }
 
     /**
-     * Does beforehand what takes long for the first state of a type. Whoever comes
-     * meanwhile waits, too: it would have to do the same.
+     * Warm up the serializer, which is slow for the first state of a type. Concurrent
+     * callers wait, because they would otherwise repeat the same work.
      */
     public void prepare(Type type) {
         if (!isPrepared(type)) {
@@ -50,22 +52,22 @@ public final class StateBytes {
                 this.serializer.prepare(type);
             }
             catch (Exception | LinkageError | StackOverflowError ex) {
-                log.debug("states of type {} are not prepared for", type.getTypeName(), ex);
+                log.debug("Failed to warm up the serializer for state type {}.", type.getTypeName(), ex);
             }
             this.prepared.add(type);
         }
     }
 
-    /** Whether there is nothing to do beforehand, or not any more. */
+    /** Return whether {@link #prepare} has been completed for the type. */
     public boolean isPrepared(Type type) {
         return this.prepared.contains(type);
     }
 
     /**
-     * The bytes of a state that is to be kept. The first one of each kind is read again:
-     * what can only be written would keep the child from ever starting again.
-     * @throws ChildStateException if there is none, it cannot be written or read again,
-     * or is too large
+     * Serialize a state for storage. The first state of each type is also deserialized,
+     * because an unreadable checkpoint would prevent the child from ever starting again.
+     * @throws ChildStateException if the state is {@code null}, cannot be serialized or
+     * deserialized, or is too large
      */
     public byte[] write(ChildKey key, @Nullable Object state, Type type) {
         if (state == null) {
@@ -81,8 +83,9 @@ public final class StateBytes {
     }
 
     /**
-     * The bytes of a state, which another version of the child may have kept.
-     * @throws ChildStateException if it cannot be written or is too large
+     * Serialize a state without checking that it can be deserialized, as another version
+     * of the child might have written it.
+     * @throws ChildStateException if the state cannot be serialized or is too large
      */
     public byte[] writeUnproven(ChildKey key, Object state, Type type) {
         byte[] bytes = serialize(key, state, type);
@@ -99,7 +102,7 @@ public final class StateBytes {
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key, state.getClass().getName()
-                    + " can be written, but not be read again, so it is not kept: " + FailureText.of(ex), ex);
+                    + " can be serialized but not deserialized, so it was not saved: " + FailureText.of(ex), ex);
         }
     }
 
@@ -109,13 +112,13 @@ public final class StateBytes {
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key,
-                    state.getClass().getName() + " cannot be serialised: " + FailureText.of(ex), ex);
+                    state.getClass().getName() + " cannot be serialized: " + FailureText.of(ex), ex);
         }
     }
 
     /**
-     * The state of which these are the bytes.
-     * @throws ChildStateException if they cannot be read as that
+     * Deserialize a state.
+     * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object read(ChildKey key, byte[] bytes, Type type) {
         try {

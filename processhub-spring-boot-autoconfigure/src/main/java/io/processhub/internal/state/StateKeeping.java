@@ -4,16 +4,15 @@ import io.processhub.StateSerializer;
 import io.processhub.internal.runtime.StateStore;
 
 /**
- * How a hub keeps the state of its children.
- *
- * @param store where
- * @param serializer in which form
- * @param maxStateSize most bytes of one state, 1 to 1 GB
- * @param handover how it goes along when a child moves
+ * Settings for persisting the state of a hub's children.
+ * @param store the store for the state
+ * @param serializer converts state to and from bytes
+ * @param maxStateSize the maximum size of one state in bytes, from 1 byte to 1 GB
+ * @param handover the settings for handing over state when a child moves
  */
 public record StateKeeping(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
 
-    /** What {@code maxStateSize} is unless said otherwise: 1 MB. */
+    /** The default for {@code maxStateSize}: 1 MB. */
     public static final int DEFAULT_MAX_STATE_SIZE = 1 << 20;
 
     private static final int LARGEST = 1 << 30;

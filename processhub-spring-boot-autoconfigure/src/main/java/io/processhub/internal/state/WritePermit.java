@@ -5,15 +5,19 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Permits of one child to write, of which all children of a member share a few. Whoever
- * is waited for writes without one: there are few of them, and calls to the child wait as
- * well. Only the thread that writes acquires and releases; any thread may hurry it.
+ * One child's access to the write permits that all children on a member share. A write
+ * that another thread is waiting for proceeds without a permit, because such writes are
+ * rare and also delay calls to the child. Only the writing thread acquires and releases a
+ * permit; any thread may call {@link #hurry()}.
  */
 final class WritePermit {
 
     private final Semaphore permits;
 
-    /** Threads that wait until the state is written, of a child that moves or ends. */
+    /**
+     * The number of threads that wait for the write because the child is moving or
+     * ending.
+     */
     private int waiting;
 
     /** The thread that waits for a permit. */
@@ -23,7 +27,10 @@ final class WritePermit {
         this.permits = permits;
     }
 
-    /** Answers whether there is a permit, which has to be released. */
+    /**
+     * Wait for a permit, unless the write is or becomes urgent.
+     * @return whether a permit was acquired and must be released
+     */
     boolean acquire() {
         if (!queues()) {
             return false;
@@ -34,7 +41,7 @@ final class WritePermit {
             permitted = true;
         }
         catch (InterruptedException hurry) {
-            // somebody waits
+            // The write has become urgent, so continue without a permit.
         }
         return dequeued(permitted);
     }
@@ -44,7 +51,10 @@ final class WritePermit {
         return this.queued != null;
     }
 
-    /** From now on nobody hurries this thread; whoever has done so meant the queue. */
+    /**
+     * Leave the queue and clear any interrupt from {@link #hurry()}, which was meant only
+     * to end the wait for a permit.
+     */
     private synchronized boolean dequeued(boolean permitted) {
         this.queued = null;
         Thread.interrupted();
@@ -55,7 +65,7 @@ final class WritePermit {
         this.permits.release();
     }
 
-    /** Somebody waits for the state, until {@link #relax()}. */
+    /** Let writes bypass the permits until {@link #relax()} is called. */
     synchronized void hurry() {
         if (this.queued != null) {
             this.queued.interrupt();

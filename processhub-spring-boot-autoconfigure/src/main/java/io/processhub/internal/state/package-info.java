@@ -1,46 +1,27 @@
 /**
- * <b>What does a child keep?</b> Checkpoints are written in the background, the newest
- * one of each child first.
+ * Persists the state of children. Checkpoints are written in the background, and only the
+ * latest pending checkpoint of each child is written. Start with {@link Checkpoints}.
  *
  * <p>
- * <b>Writing</b>
+ * <b>Design decisions</b>
  * <ul>
- * <li>{@link Checkpoints}: all states of this member</li>
- * <li>{@link CheckpointLane}, {@link WritePermit}: those of one child, and when it may
- * write</li>
- * <li>{@link StateBytes}: as bytes, up to a limit</li>
- * <li>{@link CheckpointCounts}: for the meters</li>
- * <li>{@link SingleStateStore}: the store of a child without a hub, for tests</li>
- * </ul>
- *
- * <p>
- * <b>Settings</b>
- * <ul>
- * <li>{@link StateKeeping}, {@link HandoverSettings}: how a hub keeps states, and hands
- * them over</li>
- * <li>{@link HandoverType}: what the class of a child says of its state</li>
- * </ul>
- *
- * <p>
- * <b>Why it is so</b>
- * <ul>
- * <li>An incarnation reads its state and raises the epoch of the entry in one step. From
- * then on nothing is taken that an earlier claim still sends, under {@code divergence}
- * too.</li>
- * <li>After a split the registry may settle on an older claim than the one that opened
- * the state last. Then the holder asks the registry for a greater epoch, and goes on
- * under that or learns who has the child.</li>
- * <li>An entry names the call that started the child. One that was stopped and started
- * anew has another, and inherits nothing.</li>
- * <li>A child waits for its state rather than begin without it: it would act on a wrong
- * one.</li>
- * <li>Versions grow beyond all that was ever sent, so that an attempt that was given up
- * cannot undo a later one.</li>
- * <li>After a split the copy that ends offers its state to the one that stays, by an
- * ordinary call. It is not asked if it is told to move in the moment before it hears of
- * the other copy.</li>
- * <li>A stop wins over a pause for a move, and a child that stops may still keep a last
- * state.</li>
+ * <li>An incarnation atomically reads its state and raises the epoch of the stored entry.
+ * The store then rejects late writes from earlier claims, even under {@code
+ * divergence}.</li>
+ * <li>After a network partition, the registry may settle on an older claim than the one
+ * that last opened the state. The holder then requests a higher epoch from the registry,
+ * and either continues under that epoch or learns which member holds the child.</li>
+ * <li>An entry records the ID of the request that started the child. A child that is
+ * stopped and started again has a new ID, and so does not inherit the old state.</li>
+ * <li>A child waits for its state rather than starting without it, because it would
+ * otherwise act on incorrect state.</li>
+ * <li>Each write has a higher version than any that was sent before, so that an abandoned
+ * attempt cannot overwrite a later one.</li>
+ * <li>After a network partition, the duplicate instance that stops offers its state to
+ * the surviving instance through an ordinary call. It does not do so if it is paused for
+ * a move just before its member learns of the other instance.</li>
+ * <li>A stop takes precedence over a pause for a move, and a stopping child may still
+ * save a final checkpoint.</li>
  * </ul>
  */
 @NullMarked

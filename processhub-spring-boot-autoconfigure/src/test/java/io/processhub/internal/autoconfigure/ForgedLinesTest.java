@@ -54,7 +54,7 @@ class ForgedLinesTest {
         hub.tell("liar" + LIE, "end");
         await().atMost(Applications.LONG)
             .untilAsserted(() -> assertThat(output).contains("hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
-                    "failed in a call", "a line of its own", "no longer"));
+                    "threw an exception while handling", "a line of its own", "no longer"));
         hub.stop("liar" + LIE).get(30, TimeUnit.SECONDS);
         this.applications.close();
         assertThat(output.toString().lines()).noneMatch((line) -> line.startsWith("FORGED"));

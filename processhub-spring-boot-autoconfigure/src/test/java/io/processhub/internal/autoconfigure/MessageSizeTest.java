@@ -50,7 +50,7 @@ class MessageSizeTest {
         for (TestMember member : cluster.members()) {
             EchoApi echo = member.hub().client(EchoApi.class, "echo");
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.count(List.of(LARGE)))
-                .withMessage("child 'echo': the arguments cannot travel as JSON: 3006" + LIMIT)
+                .withMessage("child 'echo': the arguments cannot be sent as JSON: 3006" + LIMIT)
                 .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(ChildCallException.Reason.NOT_SERIALIZABLE));
             assertThat(echo.count(List.of("small"))).isEqualTo(1);
         }
@@ -67,7 +67,7 @@ class MessageSizeTest {
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.length(LARGE))
             .withMessageContaining("3004" + LIMIT);
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.text(3_000))
-            .withMessage("child 'echo': its reply cannot travel as JSON: 3002" + LIMIT);
+            .withMessage("child 'echo': the reply cannot be sent as JSON: 3002" + LIMIT);
         assertThat(echo.text(3)).isEqualTo("xxx");
     }
 
@@ -76,7 +76,7 @@ class MessageSizeTest {
         for (TestMember member : cluster.members()) {
             EchoApi echo = member.hub().client(EchoApi.class, "echo");
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.lines(3_000))
-                .withMessageContaining("its reply cannot travel as JSON: ")
+                .withMessageContaining("the reply cannot be sent as JSON: ")
                 .withMessageContaining(LIMIT);
             assertThat(echo.lines(2)).hasSize(2);
         }

@@ -228,7 +228,7 @@ class CheckpointTest {
         assertThat(tally.keepLarge(2_000_000)).matches(
                 "state of child 'a': 20000\\d\\d bytes \\(expected: at most 1048576, which is processhub.max-state-size\\)");
         assertThat(tally.keepUnserialisable()).startsWith("state of child 'a': io.processhub.internal.hub.Tally$Count")
-            .contains("cannot be serialised", "nobody may read this");
+            .contains("cannot be serialized", "nobody may read this");
         failAll(member);
         await().atMost(SOON).until(() -> this.habits.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(1);
@@ -248,7 +248,7 @@ class CheckpointTest {
         }));
         member.template.start(ChildSpec.of("a", "stateless", null)).get(30, TimeUnit.SECONDS).orThrow();
         assertThat(heard.get(30, TimeUnit.SECONDS))
-            .isEqualTo("state of child 'a': cannot be kept (expected: a child that implements io.processhub.Handover)");
+            .isEqualTo("state of child 'a': cannot be saved (expected: a child that implements io.processhub.Handover)");
         assertThat(member.instance.getMap(HazelcastConfigs.statesName("test")).isEmpty()).isTrue();
     }
 

@@ -142,7 +142,7 @@ class ChildCallsTest {
             ChildCallException ex = failure(caller().template.ask("k" + i, new Entry("k" + i, "c", -5), Long.class));
             assertThat(ex.reason()).isEqualTo(Reason.CHILD_THREW);
             assertThat(ex.thrown()).isEqualTo("java.lang.IllegalArgumentException");
-            assertThat(ex).hasMessage("child 'k" + i + "': it threw java.lang.IllegalArgumentException: sequence -5");
+            assertThat(ex).hasMessage("child 'k" + i + "': the call threw java.lang.IllegalArgumentException: sequence -5");
         }
     }
 
@@ -151,7 +151,7 @@ class ChildCallsTest {
         for (String id : oneOnEach()) {
             LedgerApi ledger = caller().template.client(LedgerApi.class, id);
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> ledger.sleep(Duration.ofSeconds(4)))
-                .withMessageContaining("it was or may yet be carried out")
+                .withMessageContaining("it may have been executed or may still be")
                 .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.TIMED_OUT));
             assertThat(ledger.add(new Entry(id, "c", 1))).isEqualTo(1);
         }
@@ -183,7 +183,7 @@ class ChildCallsTest {
         for (int i = 0; i < 20; i++) {
             LedgerApi ledger = caller().template.client(LedgerApi.class, "k" + i);
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(ledger::unwritable)
-                .withMessageContaining("reply cannot travel as JSON")
+                .withMessageContaining("reply cannot be sent as JSON")
                 .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.NOT_SERIALIZABLE));
             assertThat(failure(caller().template.tell("k" + i, List.of("no entry"))).reason())
                 .isEqualTo(Reason.NOT_SERIALIZABLE);

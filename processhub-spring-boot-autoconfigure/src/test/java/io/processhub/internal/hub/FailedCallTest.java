@@ -58,12 +58,12 @@ class FailedCallTest {
         Reader reader = child.client(Reader.class);
         for (int i = 0; i < 3; i++) {
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(reader::read)
-                .withMessage("child 'reader-7': it threw java.lang.IllegalStateException: cannot read, caused by"
+                .withMessage("child 'reader-7': the call threw java.lang.IllegalStateException: cannot read, caused by"
                         + " java.io.UncheckedIOException: java.io.IOException: disk full of holes");
         }
         child.stop();
         child.end().get(30, TimeUnit.SECONDS);
-        assertThat(output.getOut().lines().filter((line) -> line.contains("child reader-7 failed in a call, ")))
+        assertThat(output.getOut().lines().filter((line) -> line.contains("Child reader-7 threw an exception while handling ")))
             .hasSize(1);
         assertThat(output).containsOnlyOnce("Caused by: java.io.IOException: disk full of holes")
             .contains("BrokenReader.read(");

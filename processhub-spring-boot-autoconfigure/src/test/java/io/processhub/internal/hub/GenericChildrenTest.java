@@ -116,7 +116,7 @@ class GenericChildrenTest {
         assertThat(this.mails.none().block()).isNull();
         assertThat(this.mails.twice().block()).as("of the interface").isEqualTo(List.of(MAIL, MAIL));
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> this.mails.one(new UUID(0, 0)).block())
-            .withMessageContaining("it threw java.lang.IllegalArgumentException: id: ");
+            .withMessageContaining("the call threw java.lang.IllegalArgumentException: id: ");
     }
 
     @Test

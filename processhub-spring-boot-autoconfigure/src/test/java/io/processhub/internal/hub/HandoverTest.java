@@ -168,7 +168,8 @@ class HandoverTest {
         assertThat(refused).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).contains(expected(how));
-            assertThat(output).contains("child " + event.key() + " does not move, its state cannot be handed over: "
+            assertThat(output).contains("Failed to hand over the state of child " + event.key()
+                    + "; it stays on this member (processhub.migration.hot-swap.on-handover-failure): "
                     + LogText.inLine(String.valueOf(event.reason())));
         });
         await().atMost(SOON)
@@ -197,7 +198,7 @@ class HandoverTest {
             case THROWS -> "exportState failed: java.lang.IllegalStateException: not this time";
             case BLOCKS -> "exportState did not return within 300 ms";
             case IS_TOO_LARGE -> "bytes (expected: at most 1048576, which is processhub.max-state-size)";
-            case IS_UNSERIALISABLE -> "cannot be serialised";
+            case IS_UNSERIALISABLE -> "cannot be serialized";
             case IS_NULL -> "null (expected: a state)";
             case WORKS -> throw new IllegalArgumentException();
         };
@@ -214,7 +215,7 @@ class HandoverTest {
         await().atMost(SOON).until(() -> handovers(first).size() > 3);
         assertThat(handovers(first)).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
-            assertThat(event.reason()).isEqualTo("it was not written within 300 ms");
+            assertThat(event.reason()).isEqualTo("the state was not written within 300 ms");
         });
         assertThat(counts(first)).isEqualTo(zeroTo(CHILDREN));
         assertThat(this.habits.built.get()).isEqualTo(CHILDREN);

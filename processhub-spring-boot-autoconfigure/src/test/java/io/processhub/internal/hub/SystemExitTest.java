@@ -39,7 +39,7 @@ class SystemExitTest {
             assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).isTrue();
             assertThat(Files.readString(log)).contains("hub default leaves after")
                 .doesNotContain("before all its children were handed over")
-                .doesNotContain("after it was told to stop");
+                .doesNotContain("after it was asked to stop");
             assertThat(jvm.exitValue()).isEqualTo(3);
         }
         finally {

@@ -62,7 +62,7 @@ class UnreadableStateTest {
             assertThatExceptionOfType(ChildStateException.class)
                 .isThrownBy(() -> this.checkpoints.bytes().write(KEY, new Built("x"), Built.class))
                 .withMessageStartingWith("state of child 'a': " + Built.class.getName()
-                        + " can be written, but not be read again, so it is not kept: ")
+                        + " can be serialized but not deserialized, so it was not saved: ")
                 .withMessageContaining(" cannot be created from JSON (expected: ");
         }
     }
@@ -72,7 +72,7 @@ class UnreadableStateTest {
         assertThatExceptionOfType(ChildStateException.class).isThrownBy(() -> begin(new Counting(false)))
             .withMessageContaining("cannot be read as " + Count.class.getName())
             .withMessageContaining("many")
-            .withMessageContaining("stays as it is");
+            .withMessageContaining("it is retained until");
         assertThat(new String(Objects.requireNonNull(kept()), StandardCharsets.UTF_8)).isEqualTo(OF_ANOTHER_VERSION);
     }
 
