@@ -59,7 +59,7 @@ class ArbiterIT {
         int logged = other.log().length();
         nodes.getFirst().jvm().pause();
         Trial.hold(Duration.ofMillis(1400));
-        await().until(() -> other.log().substring(logged).contains("1 of them are a quorum"));
+        await().until(() -> other.log().substring(logged).contains("with a quorum of 1."));
         other.kill();
         nodes.getFirst().jvm().resume();
         awaitAllOn(nodes.getFirst(), System.nanoTime(), "a pause and a kill");

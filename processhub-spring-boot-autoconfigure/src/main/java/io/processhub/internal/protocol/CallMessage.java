@@ -10,23 +10,23 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members tell each other about calls to children. Has nothing to do with who runs
- * what, so it passes the coordinator by.
+ * A message about calls to children. These messages do not affect which member runs which
+ * child, so they bypass the coordinator.
  */
 public sealed interface CallMessage extends Message {
 
-    /** The child that is called. */
+    /** Return the key of the called child. */
     ChildKey key();
 
     /**
-     * Please carry out these calls, in this order.
+     * A request to execute calls in the given order.
      *
-     * @param caller member that calls
-     * @param replyTo its node
-     * @param batch number of this message; negative if it is for the replica there,
-     * whatever its role
-     * @param round grows whenever calls for the child came back to the caller; calls of
-     * an older round must not overtake those that came back
+     * @param caller the calling member
+     * @param replyTo the caller's node
+     * @param batch the number of this message; negative if the calls address the replica
+     * on the receiving member, regardless of its role
+     * @param round increases whenever calls to the child are returned to the caller;
+     * calls of an older round must not overtake the returned ones
      */
     record Calls(MemberId caller, String replyTo, ChildKey key, long batch, long round,
             List<Call> calls) implements CallMessage {
@@ -37,13 +37,14 @@ public sealed interface CallMessage extends Message {
     }
 
     /**
-     * One call.
+     * A single call.
      *
-     * @param number greater than those of earlier calls of the same caller
-     * @param method which method, see the caller
-     * @param args JSON array
-     * @param millis how long the caller still waits
-     * @param context what an observer of the call tells the one where it is carried out
+     * @param number greater than the numbers of the caller's earlier calls
+     * @param method identifies the method to invoke, as encoded by the caller
+     * @param args the arguments as a JSON array
+     * @param millis the remaining time until the caller times out
+     * @param context the observation context that is propagated from the caller to the
+     * executing member
      */
     record Call(long number, String method, String args, long millis, Map<String, String> context) {
 
@@ -53,15 +54,20 @@ public sealed interface CallMessage extends Message {
 
     }
 
-    /** The calls of a batch wait for the child, which runs here. */
+    /**
+     * Acknowledges that the child runs on the sender and that the calls of a batch are
+     * queued for it.
+     */
     record Taken(ChildKey key, long batch) implements CallMessage {
     }
 
     /**
-     * These calls were not carried out.
+     * Returns calls that were not executed.
      *
-     * @param batch that brought them, 0 if it was taken before
-     * @param holder who has the child as far as the sender knows, null if nobody
+     * @param batch the batch that contained the calls, or 0 if it had already been
+     * acknowledged
+     * @param holder the child's holder according to the sender's view, or {@code null} if
+     * there is none
      */
     record Returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder,
             String reason) implements CallMessage {
@@ -72,19 +78,20 @@ public sealed interface CallMessage extends Message {
     }
 
     /**
-     * A call was carried out.
+     * The result of a call.
      *
-     * @param value its reply as JSON, null if it failed
-     * @param failure how it failed, null if it did not
+     * @param value the return value as JSON, or {@code null} if the call failed
+     * @param failure the failure, or {@code null} if the call succeeded
      */
     record Answered(ChildKey key, long number, @Nullable String value,
             @Nullable Failure failure) implements CallMessage {
     }
 
     /**
-     * How a call failed.
+     * Describes why a call failed.
      *
-     * @param thrown class name of what the child threw, null if it threw nothing
+     * @param thrown the class name of the exception that the child threw, or {@code null}
+     * if it threw none
      */
     record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown) {
     }

@@ -13,15 +13,18 @@ import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
-/** What has happened: everything a {@link HubCoordinator} ever hears of. */
+/**
+ * An event or request that the {@code HubCoordinator} processes. The coordinator has no
+ * other inputs.
+ */
 public sealed interface CoordinatorInput {
 
     /**
-     * The cluster consists of these nodes.
+     * The cluster's list of nodes has changed.
      *
-     * @param self this one
-     * @param nodes all, eldest first, this one included
-     * @param protocol least number of the protocol that one of them knows
+     * @param self the local node
+     * @param nodes all nodes including the local one, oldest first
+     * @param protocol the lowest protocol version among the nodes
      */
     record NodesChanged(String self, List<String> nodes, int protocol) implements CoordinatorInput {
 
@@ -35,33 +38,33 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * Nodes have come, and parts of the maps are on their way to them, which makes calls
-     * to those slow; or no more. A hint: it may come late, or not at all.
+     * Map partitions have started or finished migrating to new nodes. Map calls are slow
+     * during the migration. This is only a hint, which may arrive late or not at all.
      */
     record Repartitioning(boolean on) implements CoordinatorInput {
     }
 
     /**
-     * A message was not heard because no hub listens on that node. There may be one
-     * later.
+     * A message was not delivered because no hub is listening on the node. A hub may
+     * start there later.
      */
     record Absent(String node) implements CoordinatorInput {
     }
 
-    /** A message arrived. */
+    /** A message has arrived. */
     record Received(Message message) implements CoordinatorInput {
     }
 
     /**
-     * The application wants children started.
+     * The application requests that children be started.
      *
-     * @param request number of the call, unique in the cluster and for ever
-     * @param specs distinct keys; arguments are JSON
-     * @param errors what was found wrong before
-     * @param checkExisting whether one that exists refuses all
-     * @param timeout how long answers are awaited
-     * @param awaitBuilt whether children that cannot be built have failed to start
-     * @param unlessStopped whether children that were stopped stay so
+     * @param request the request ID, which is unique in the cluster and never reused
+     * @param specs the specs, with distinct keys and with arguments as JSON
+     * @param errors the errors that validation has already found
+     * @param checkExisting whether to reject all children if one of them exists
+     * @param timeout how long to wait for responses
+     * @param awaitBuilt whether a start fails if the child's bean cannot be created
+     * @param unlessStopped whether children that were stopped remain stopped
      */
     record Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting, Duration timeout,
             boolean awaitBuilt, boolean unlessStopped) implements CoordinatorInput {
@@ -78,20 +81,20 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * What a start was answered with as failed, though it may still happen, is to be as
-     * if it had never been started.
+     * Roll back the children of a start request that were reported as failed but may
+     * still start.
      *
-     * @param request number of the start
+     * @param request the ID of the start request
      */
     record GiveUp(long request) implements CoordinatorInput {
     }
 
     /**
-     * The application wants children stopped.
+     * The application requests that children be stopped.
      *
-     * @param request number of the call, unique in the cluster and for ever
-     * @param timeout how long answers are awaited, beyond the time that the children have
-     * to end
+     * @param request the request ID, which is unique in the cluster and never reused
+     * @param timeout how long to wait for responses, in addition to the children's grace
+     * period
      */
     record Stop(long request, List<ChildKey> keys, Duration timeout) implements CoordinatorInput {
 
@@ -101,12 +104,12 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * The application wants the specs of children changed.
+     * The application requests that the specs of children be updated.
      *
-     * @param request number of the call, unique in the cluster and for ever
-     * @param specs distinct keys; arguments are JSON
-     * @param errors what was found wrong before
-     * @param timeout how long answers are awaited
+     * @param request the request ID, which is unique in the cluster and never reused
+     * @param specs the specs, with distinct keys and with arguments as JSON
+     * @param errors the errors that validation has already found
+     * @param timeout how long to wait for responses
      */
     record Update(long request, List<ChildSpec> specs, List<ChildError> errors,
             Duration timeout) implements CoordinatorInput {
@@ -118,38 +121,38 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * The registry map carried out a call.
+     * The registry map has executed a call.
      *
-     * @param rows the rows as they now stand, in the order of the commands; null where
-     * there is none
+     * @param rows the resulting records in the order of the commands, with {@code null}
+     * for a record that does not exist
      */
     record MapAnswered(long call, List<@Nullable ChildRecord> rows) implements CoordinatorInput {
     }
 
     /**
-     * The registry map did not answer in time; the call may have been carried out or not,
-     * or may yet be.
+     * The registry map did not respond in time. The call may or may not have been
+     * executed, and may still be executed later.
      */
     record MapFailed(long call, String reason) implements CoordinatorInput {
     }
 
     /**
-     * The registry map carried out a part of a call; the durable store took nothing of
-     * the rest, which therefore was not carried out.
+     * The registry map has executed only part of a call. The durable store rejected the
+     * remaining commands, so they were not applied.
      *
-     * @param rows as in {@link MapAnswered}; null for those that were refused
-     * @param reasons why, by the children that were refused
+     * @param rows as in {@link MapAnswered}, with {@code null} for rejected commands
+     * @param reasons the reason for each rejected child
      */
     record MapRefused(long call, List<@Nullable ChildRecord> rows,
             Map<ChildKey, String> reasons) implements CoordinatorInput {
     }
 
     /**
-     * The part of the registry map that lives on this node was compared with the view.
+     * This node's part of the registry map has been compared with the view.
      *
-     * @param newer rows of the map that are newer than those of the view
-     * @param behind keys whose row in the view is newer than in the map, or missing there
-     * @param expired rows of the map whose tombstones have served their time
+     * @param newer the records that are newer in the map than in the view
+     * @param behind the keys whose records are newer in the view, or missing from the map
+     * @param expired the tombstones in the map that have expired
      */
     record Scanned(List<ChildRecord> newer, List<ChildKey> behind,
             List<ChildRecord> expired) implements CoordinatorInput {
@@ -162,60 +165,70 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * The bean of a child that is about to come here was built.
+     * Creation of the bean for a child that is about to migrate to this member has
+     * finished.
      *
-     * @param failure why it was not; null if it was
+     * @param failure why the bean could not be created, or {@code null} on success
      */
     record ChildPrepared(ChildKey key, @Nullable String failure) implements CoordinatorInput {
     }
 
     /**
-     * An incarnation that was to be frozen goes on here.
+     * An incarnation was not frozen for a move, and continues on this member.
      *
-     * @param deferred whether the child itself asked for time; otherwise its state could
-     * not be handed over
-     * @param reason why, as a clause
+     * @param deferred {@code true} if the child deferred the move, {@code false} if its
+     * state could not be handed over
+     * @param reason the reason, as a clause
      */
     record MoveRefused(ChildKey key, long epoch, int incarnation, boolean deferred,
             String reason) implements CoordinatorInput {
     }
 
     /**
-     * The state of a child refuses an incarnation, because it was opened under a greater
-     * epoch: by a later claim, or by one that is void since a split or a lost row, and
-     * that the registry has forgotten. The incarnation ends.
+     * An incarnation is ending because the child's state was opened under a greater
+     * epoch. That epoch belongs either to a later claim, or to a claim that a partition
+     * or a lost record has invalidated and that is no longer in the registry.
      *
-     * @param by that epoch
+     * @param by the greater epoch
      */
     record ClaimSuperseded(ChildKey key, long epoch, int incarnation, long by) implements CoordinatorInput {
     }
 
     /**
-     * An incarnation has found that it may not act, and never will again, though its
-     * thread may go on: its lease was over for too long, or another member was to have
-     * the child. This member may have missed that, or have renewed the lease since.
+     * An incarnation has become permanently inactive, although its thread may still be
+     * running. Either its lease was expired for too long, or the child was to be granted
+     * to another member. The coordinator may not have noticed this, or may have renewed
+     * the lease since.
      */
     record ChildFenced(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
-    /** An incarnation's bean is built, and it runs. */
+    /** An incarnation's bean has been created and is running. */
     record ChildUp(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
-    /** An incarnation has ended; its thread and bean are gone. */
+    /**
+     * An incarnation has ended: its thread has terminated and its bean has been
+     * destroyed.
+     */
     record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) implements CoordinatorInput {
     }
 
-    /** An incarnation was told to stop, its grace is over, and it still runs. */
+    /**
+     * An incarnation is still running although it was requested to stop and its grace
+     * period has elapsed.
+     */
     record ChildStuck(ChildKey key, long epoch, int incarnation, String stack) implements CoordinatorInput {
     }
 
     /**
-     * The arbiter has answered, or not in time; then it may have decided what it was
-     * asked for.
+     * The outcome of a request to the arbiter. A request that failed or timed out may
+     * still have been executed.
      *
-     * @param ruling what it has decided last, perhaps just now; null if nothing yet
-     * @param failure why there is no answer, as a clause; null if there is one
+     * @param ruling the arbiter's current record, possibly written by this request, or
+     * {@code null} if there is none yet
+     * @param failure a clause that describes why there is no response, or {@code null} on
+     * success
      */
     record Ruled(@Nullable ArbiterRecord ruling, @Nullable String failure) implements CoordinatorInput {
     }
@@ -224,60 +237,68 @@ public sealed interface CoordinatorInput {
     record Tick() implements CoordinatorInput {
     }
 
-    /** This node fell out of the cluster for good while its JVM lives on. */
+    /**
+     * This node has permanently dropped out of the cluster, although its JVM is still
+     * running.
+     */
     record Lost(String reason) implements CoordinatorInput {
     }
 
-    /** How busy this member is, from 0 to 1. */
+    /** A sample of this member's load, from 0 to 1. */
     record Load(double load) implements CoordinatorInput {
     }
 
     /**
-     * This member is to hand over its children and leave.
+     * A request that this member hand over its children and leave.
      *
-     * @param stays whether it keeps serving the application's requests afterwards; the
-     * runtime then sends the goodbye message when it stops
+     * @param stays whether the member continues to serve the application's requests
+     * afterward; the runtime then sends the goodbye message when it stops
      */
     record Drain(boolean stays) implements CoordinatorInput {
 
-        /** Leave as soon as the children are handed over. */
+        /** Create a request to leave as soon as the children are handed over. */
         public Drain() {
             this(false);
         }
 
     }
 
-    /** This member takes no more children, or does so again, and keeps what it has. */
+    /**
+     * A request to cordon or uncordon this member. A cordoned member retains its children
+     * but accepts no new ones.
+     */
     record Cordon(boolean on) implements CoordinatorInput {
     }
 
-    /** This member is to have another share of the children. */
+    /**
+     * A request to change this member's weight, and with it its share of the children.
+     */
     record Weight(double weight) implements CoordinatorInput {
     }
 
-    /**
-     * Children that run are to stay where they are, on all members, or may move again.
-     */
+    /** A request to pause or resume the moves of running children on all members. */
     record PauseMoves(boolean on) implements CoordinatorInput {
     }
 
-    /** Children that were moved by hand are to go where they belong, on all members. */
+    /** A request to return manually moved children to their owners, on all members. */
     record Rebalance() implements CoordinatorInput {
     }
 
-    /** The sources of children are to be asked soon. */
+    /** A request to poll the child sources soon. */
     record Refresh() implements CoordinatorInput {
     }
 
-    /** The application wants a child to run on another member. */
+    /** A request to move a child to another member. */
     record Move(long request, ChildKey key, MemberId target) implements CoordinatorInput {
     }
 
-    /** Someone wants the child under a claim started anew. */
+    /** A request to restart the child that runs under the given claim. */
     record Restart(ChildKey key, MemberId holder, long epoch) implements CoordinatorInput {
     }
 
-    /** The cluster has this many members from now on; someone knows it for sure. */
+    /**
+     * An operator declares that the cluster has the given number of members from now on.
+     */
     record ResetClusterSize(int members) implements CoordinatorInput {
     }
 

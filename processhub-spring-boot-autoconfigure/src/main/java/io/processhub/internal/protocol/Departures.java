@@ -10,29 +10,36 @@ import java.util.function.Predicate;
 
 import io.processhub.MemberId;
 
-/** Members that have left, and whether they may come back. Remembers the newest ones. */
+/**
+ * Tracks the members that have left, and whether they may return. Only the most recent
+ * departures are retained.
+ */
 final class Departures {
 
     private static final int REMEMBERED = 10_000;
 
     private final Map<MemberId, Instant> gone = new LinkedHashMap<>();
 
-    /** Holders this member has never met, and when it heard of them first. */
+    /**
+     * Holders that have never introduced themselves to this member, and when they were
+     * first encountered.
+     */
     private final Map<MemberId, Instant> strangers = new LinkedHashMap<>();
 
     /**
-     * Addresses of members that said goodbye, or went when they were about to, until
-     * someone else comes from there.
+     * Addresses of members that sent a goodbye message, or that disconnected while
+     * leaving. An address is removed when another member joins from it.
      */
     private final SequencedSet<String> goodbyes = new LinkedHashSet<>();
 
-    /** Members that said goodbye themselves, and so never come back. */
+    /** Members that sent a goodbye message, and so never return. */
     private final Map<MemberId, Instant> left = new LinkedHashMap<>();
 
     private Instant last = Instant.EPOCH;
 
     /**
-     * When an id was noted first; the oldest notes are dropped when there are too many.
+     * Record an ID and return when it was first recorded. Evicts the oldest entry if the
+     * map is full.
      */
     private static Instant noted(Map<MemberId, Instant> notes, MemberId id, Instant now) {
         Instant since = notes.computeIfAbsent(id, (unknown) -> now);
@@ -47,29 +54,32 @@ final class Departures {
         this.last = now;
     }
 
-    /** Whether a member was here and has left. */
+    /** Return whether a member was present and has left. */
     boolean has(MemberId id) {
         return this.gone.containsKey(id);
     }
 
-    /** When a member left; long ago, if it was never here. */
+    /** Return when a member left, or {@link Instant#EPOCH} if it was never present. */
     Instant timeOf(MemberId id) {
         return this.gone.getOrDefault(id, Instant.EPOCH);
     }
 
-    /** When anybody left last. */
+    /** Return the time of the most recent departure. */
     Instant last() {
         return this.last;
     }
 
-    /** Whether nobody has introduced a member for so long since it was heard of. */
+    /**
+     * Return whether a member has remained unknown for the given time since it was first
+     * encountered.
+     */
     boolean isUnknownSince(MemberId id, Instant now, Duration silence) {
         return !now.isBefore(noted(this.strangers, id, now).plus(silence));
     }
 
     /**
-     * A member introduces itself.
-     * @param here whether its node is in the cluster
+     * Record that a member has introduced itself.
+     * @param here whether the member's node is in the cluster
      */
     void comesBack(MemberId id, boolean here) {
         if (here) {
@@ -94,12 +104,18 @@ final class Departures {
         }
     }
 
-    /** Whether a member at this address said goodbye, and nobody has come there since. */
+    /**
+     * Return whether the member at an address left gracefully, and no member has joined
+     * from that address since.
+     */
     boolean saidGoodbye(String address) {
         return this.goodbyes.contains(address);
     }
 
-    /** Whether somebody left after a time without a goodbye, and has no successor. */
+    /**
+     * Return whether a member was lost after the given time without a goodbye message,
+     * and has no successor.
+     */
     boolean missSomebody(Instant since, Predicate<MemberId> hasSuccessor) {
         return this.gone.entrySet()
             .stream()

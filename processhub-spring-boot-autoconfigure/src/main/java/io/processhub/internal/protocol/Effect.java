@@ -16,14 +16,14 @@ import io.processhub.internal.coordination.HubCoordinator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do now: everything a {@link HubCoordinator} ever asks for. Carried out in
- * order, without blocking.
+ * An action that the {@code HubCoordinator} requests. The coordinator has no other
+ * outputs. Effects are executed in order and without blocking.
  */
 public sealed interface Effect {
 
     /**
-     * Send commands to the registry map; {@link CoordinatorInput.MapAnswered} or
-     * {@link CoordinatorInput.MapFailed} follows.
+     * Send commands to the registry map. Results in {@link CoordinatorInput.MapAnswered},
+     * {@link CoordinatorInput.MapRefused} or {@link CoordinatorInput.MapFailed}.
      */
     record CallMap(long call, List<RegistryCommand> commands) implements Effect {
 
@@ -33,12 +33,11 @@ public sealed interface Effect {
     }
 
     /**
-     * Compare this node's part of the registry map with the view;
-     * {@link CoordinatorInput.Scanned} follows.
+     * Compare this node's part of the registry map with the view. Results in {@link
+     * CoordinatorInput.Scanned}.
      *
-     * @param expiredBefore tombstones older than this have served their time
-     * @param others nodes whose parts are to be compared too, since no member is there to
-     * do it
+     * @param expiredBefore tombstones older than this have expired
+     * @param others nodes whose parts must also be compared, because they run no member
      */
     record ScanMap(Instant expiredBefore, Set<String> others) implements Effect {
 
@@ -48,15 +47,15 @@ public sealed interface Effect {
     }
 
     /**
-     * Ask the arbiter who votes, and perhaps have it decide that anew;
-     * {@link CoordinatorInput.Ruled} follows.
+     * Read, confirm or replace the arbiter's record. Results in {@link
+     * CoordinatorInput.Ruled}.
      *
-     * @param number of the ruling that is confirmed, or that makes place for another; 0
-     * if there is none yet; negative to only read
-     * @param next who is to vote from now on; null if that stays
+     * @param number the number of the record to confirm or replace, 0 if there is no
+     * record yet, or a negative value to only read
+     * @param next the new voter set, or {@code null} to leave it unchanged
      * @param timeout the {@link ArbiterRecord#timeout()} to write
-     * @param confirmedAt replace the ruling only if its
-     * {@link ArbiterRecord#confirmedAt()} still has this value; null to replace it
+     * @param confirmedAt replace the record only if its {@link
+     * ArbiterRecord#confirmedAt()} still has this value; {@code null} to replace it
      * regardless
      */
     record AskArbiter(long number, @Nullable VoterSet next, Duration timeout,
@@ -73,51 +72,53 @@ public sealed interface Effect {
     }
 
     /**
-     * Build the bean of a child that is about to come here, so that its start takes less
-     * time; {@link CoordinatorInput.ChildPrepared} follows. Its {@link StartChild} makes
-     * use of it.
+     * Create the bean of a child that is about to migrate to this member, so that the
+     * subsequent {@link StartChild} is faster. Results in {@link
+     * CoordinatorInput.ChildPrepared}.
      */
     record PrepareChild(ChildSpec spec) implements Effect {
     }
 
     /**
-     * Destroy the bean that was prepared for a child, if there is one: it does not come.
+     * Destroy a child's prepared bean, if any, because the child will not migrate to this
+     * member.
      */
     record DiscardPrepared(ChildKey key) implements Effect {
     }
 
     /**
-     * Start an incarnation, the one the claim names; {@link CoordinatorInput.ChildUp} and
-     * later {@link CoordinatorInput.ChildExited} follow.
+     * Start the incarnation that the claim specifies. Results in {@link
+     * CoordinatorInput.ChildUp}, and later in {@link CoordinatorInput.ChildExited}.
      *
-     * @param startId number of the call that started the child, see
-     * {@link io.processhub.ChildRecord#startId()}
+     * @param startId the ID of the request that started the child (see {@link
+     * io.processhub.ChildRecord#startId()})
      */
     record StartChild(ChildSpec spec, Claim claim, long startId) implements Effect {
     }
 
     /**
-     * Stop an incarnation so that its child can move:
-     * {@link CoordinatorInput.ChildExited} follows when its state is safe, or
-     * {@link CoordinatorInput.MoveRefused} if it goes on here. A {@link StopChild} for it
-     * overrides this.
+     * Stop an incarnation so that the child can move. Results in {@link
+     * CoordinatorInput.ChildExited} once its state is saved, or in {@link
+     * CoordinatorInput.MoveRefused} if it continues on this member. A {@link StopChild}
+     * for the same incarnation takes precedence.
      *
-     * @param handover whether its state is to be kept for its successor
-     * @param forced whether it is not asked for its consent
+     * @param handover whether to save the state for the next incarnation
+     * @param forced whether to proceed without the child's consent
      */
     record FreezeChild(ChildKey key, long epoch, int incarnation, boolean handover, boolean forced) implements Effect {
     }
 
     /**
-     * Stop an incarnation; {@link CoordinatorInput.ChildExited} follows, perhaps after
-     * {@link CoordinatorInput.ChildStuck}.
+     * Stop an incarnation. Results in {@link CoordinatorInput.ChildExited}, possibly
+     * preceded by {@link CoordinatorInput.ChildStuck}.
      *
-     * @param epoch epoch under which it was started
-     * @param orderly whether it may finish its I/O; false if it has lost the right to run
+     * @param epoch the epoch under which the incarnation was started
+     * @param orderly whether it may finish its I/O; {@code false} if it is no longer
+     * permitted to run
      */
     record StopChild(ChildKey key, long epoch, int incarnation, boolean orderly) implements Effect {
 
-        /** Stop an incarnation at once. */
+        /** Create an effect that stops an incarnation immediately. */
         public StopChild(ChildKey key, long epoch, int incarnation) {
             this(key, epoch, incarnation, false);
         }
@@ -125,84 +126,91 @@ public sealed interface Effect {
     }
 
     /**
-     * Let an incarnation go on under another claim, with another role or epoch.
+     * Continue a running incarnation under a claim with a different role or epoch.
      *
-     * @param epoch epoch under which it was started
+     * @param epoch the epoch under which the incarnation was started
      */
     record ChangeClaim(ChildKey key, long epoch, int incarnation, Claim claim) implements Effect {
     }
 
     /**
-     * An incarnation is stopped because another member has the child: offer its state to
-     * the one there when it has ended. Comes before its {@link StopChild}.
+     * Offer an incarnation's state, once it has ended, to the instance on the member that
+     * now holds the child. Precedes the corresponding {@link StopChild}.
      *
-     * @param epoch epoch under which it was started
+     * @param epoch the epoch under which the incarnation was started
      */
     record OfferState(ChildKey key, long epoch, int incarnation) implements Effect {
     }
 
-    /** Children may act until then, but for those with a limit. */
+    /**
+     * Extend the lease: children may be active until the given time, except those with a
+     * {@link Limit}.
+     */
     record Renewed(Instant until) implements Effect {
     }
 
-    /** A child may act until then at most; for as long as the others if null. */
+    /**
+     * Cap the lease of one child at the given time, or remove the cap if the time is
+     * {@code null}.
+     */
     record Limit(ChildKey key, long epoch, @Nullable Instant until) implements Effect {
     }
 
-    /** Answer a start. */
+    /** Complete a start request. */
     record CompleteStart(long request, StartResult result) implements Effect {
     }
 
-    /** Answer a change of specs. */
+    /** Complete an update request. */
     record CompleteUpdate(long request, UpdateResult result) implements Effect {
     }
 
-    /** Answer a stop. */
+    /** Complete a stop request. */
     record CompleteStop(long request, StopResult result) implements Effect {
     }
 
     /**
-     * Answer a move.
+     * Complete a move request.
      *
-     * @param failure why the child was not moved, as a clause; null if it was
+     * @param failure a clause that describes why the child was not moved, or {@code null}
+     * on success
      */
     record CompleteMove(long request, @Nullable String failure) implements Effect {
     }
 
     /**
-     * Log a failure that was survived.
+     * Log a failure after which the hub continues.
      *
-     * @param what what failed, as the beginning of a sentence
+     * @param what describes what failed, as the beginning of a sentence
      */
     record Report(String what, Throwable failure) implements Effect {
     }
 
-    /** Log what an operator may want to know later. */
+    /** Log a message at INFO level. */
     record Note(String what) implements Effect {
     }
 
-    /** Have the cluster go on without a node, which may join it again. */
+    /** Remove a node from the cluster. The node may rejoin. */
     record RemoveNode(String node) implements Effect {
     }
 
-    /** Log what an operator should know soon. */
+    /** Log a message at WARN level. */
     record Warning(String what) implements Effect {
     }
 
-    /** Tell the application. */
+    /** Publish an event to the application. */
     record Tell(ProcessHubEvent event) implements Effect {
     }
 
     /**
-     * Feed a {@link CoordinatorInput.Tick} after what is in the mailbox already: work was
-     * left undone to let others in between.
+     * Queue a {@link CoordinatorInput.Tick} behind the pending inputs. The coordinator
+     * has deferred some work so that those inputs are not delayed.
      */
     record GoOn() implements Effect {
     }
 
     /**
-     * Nothing more is to be handed over; this member may leave when its children have
-     * ended.
+     * Signal that no children remain to be handed over. This member may leave once its
+     * children have ended.
      */
     record Drained() implements Effect {
     }

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import io.processhub.Member;
 
 /**
- * Lets all members go by the same strategies while their settings differ, as they do
- * during a deployment: by those of the eldest that stays. So what is new begins at one
- * moment, when the last member with the old settings leaves. May be asked from any
- * thread.
+ * Makes all members use the same strategies while their settings differ, as they do
+ * during a rolling deployment. All members follow the oldest member that is not leaving.
+ * New settings therefore take effect at a single moment, when the last member with the
+ * old settings leaves. May be queried from any thread.
  */
 public final class EffectiveSettings {
 
@@ -23,7 +23,7 @@ public final class EffectiveSettings {
 
     private volatile OwnerStrategies strategies;
 
-    /** Settings after which the strategies were made. */
+    /** The settings from which the current strategies were created. */
     private Map<String, String> followed;
 
     private volatile List<String> differences = List.of();
@@ -31,8 +31,8 @@ public final class EffectiveSettings {
     private volatile MovePause pause = MovePause.NONE;
 
     /**
-     * Agreement of a member that sees nobody yet.
-     * @param strategies those of its own settings
+     * Create an instance for a member that has not seen any other member yet.
+     * @param strategies the strategies for this member's own settings
      */
     public EffectiveSettings(LocalMember member, SharedSettings own, OwnerStrategies strategies) {
         this.member = member;
@@ -47,33 +47,33 @@ public final class EffectiveSettings {
         this.member.directory().profile(this.member.self(), new MemberProfile(this.own.values(), this.pause));
     }
 
-    /** The strategies by which all members go. */
+    /** Return the strategies that all members currently use. */
     public OwnerStrategies strategies() {
         return this.strategies;
     }
 
     /**
-     * Settings that are not the same on all members, one sentence for each; empty if all
-     * agree.
+     * Return a description of each setting that differs between members, or an empty list
+     * if all agree.
      */
     public List<String> differences() {
         return this.differences;
     }
 
-    /** Whether children that run stay where they are. */
+    /** Return whether moves of running children are paused. */
     public boolean areMovesPaused() {
         return this.pause.on();
     }
 
-    /** Lets them stay, or go where they belong again. The others hear of it by hellos. */
+    /** Pause or resume moves. The change reaches the other members in hello messages. */
     public void pauseMoves(boolean on) {
         adopt(new MovePause(Math.max(this.member.freshEpoch(), this.pause.number() + 1), on));
     }
 
     /**
-     * Takes over the latest wish that anybody knows, so that it holds for members that
-     * come, too.
-     * @return whether this member had not heard of it
+     * Adopt another member's pause request if it is newer, so that the latest request
+     * also applies to joining members.
+     * @return whether the request was new to this member
      */
     public boolean hear(MemberProfile theirs) {
         MovePause heard = theirs.pause();
@@ -89,8 +89,8 @@ public final class EffectiveSettings {
         this.pause = wish;
         introduce();
         if (changes) {
-            this.member.note(wish.on() ? "moves are paused: children that run stay where they are"
-                    : "moves are not paused any more");
+            this.member.note(wish.on() ? "Moves are paused. Running children stay on their current members."
+            : "Moves have been resumed.");
         }
         List<String> deaf = this.member.directory()
             .others()
@@ -99,11 +99,12 @@ public final class EffectiveSettings {
             .map(Member::name)
             .toList();
         if (changes && wish.on() && !deaf.isEmpty()) {
-            this.member.warn("these members are of an earlier version, and move their children all the same: " + deaf);
+            this.member.warn("Members " + deaf + " run an earlier version that cannot pause moves."
+            + " They will continue to move their children.");
         }
     }
 
-    /** Follows the eldest member, and tells people what differs. */
+    /** Follow the oldest member's settings, and log any differences between members. */
     public void membersChanged() {
         Member eldest = this.member.directory().staying().stream().findFirst().orElseGet(this.member.directory()::self);
         follow(eldest);
@@ -115,15 +116,18 @@ public final class EffectiveSettings {
         }
         this.differences = now;
         if (now.isEmpty()) {
-            this.member.note("the settings of all members agree again");
+            this.member.note("All members have the same settings again.");
         }
         else {
-            this.member.warn("settings differ between members: " + String.join("; ", now)
-                    + ". Until they agree, all members place children by the settings of the eldest, " + eldest.name());
+            this.member.warn("Settings differ between members: " + String.join("; ", now)
+            + ". Until they match, all members place children using the settings of the oldest member, " + eldest.name() + ".");
         }
     }
 
-    /** Those of a member that says nothing are taken for the same. */
+    /**
+     * Switch to the oldest member's strategies. A member that reports no settings is
+     * assumed to have the current ones.
+     */
     private void follow(Member eldest) {
         Map<String, String> theirs = this.member.directory().profile(eldest.id()).settings();
         if (theirs.isEmpty() || theirs.equals(this.followed)) {
@@ -138,15 +142,16 @@ public final class EffectiveSettings {
             return this.own.reader().apply(theirs);
         }
         catch (RuntimeException ex) {
-            this.member.warn("this member cannot place children by the settings of the eldest, " + eldest.name()
-                    + ", and goes by its own: children may move to and fro until the settings agree (" + ex.getMessage()
-                    + ")");
+            this.member.warn("Cannot apply the settings of the oldest member, " + eldest.name() + " (" + ex.getMessage()
+            + "). This member uses its own settings, so children may move back and forth until the settings match.");
             return this.ownStrategies;
         }
     }
 
     /**
-     * What only one of them has belongs to a strategy that the other one does not use.
+     * Collect the settings that differ from another member's. A setting that only one of
+     * the two has is ignored, because it belongs to a strategy that the other does not
+     * use.
      */
     private void compare(Member member, Map<String, String> found) {
         this.member.directory().profile(member.id()).settings().forEach((name, value) -> {

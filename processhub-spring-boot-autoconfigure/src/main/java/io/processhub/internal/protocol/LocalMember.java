@@ -8,8 +8,8 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 
 /**
- * This member, as every part of its decisions needs it: what time it is, whom it sees,
- * what it is about to send, and what it does later. Owned by the thread that decides.
+ * The context that all decision logic on this member shares: the current time, the
+ * membership view, pending effects, and timers. Confined to the event loop thread.
  */
 public final class LocalMember {
 
@@ -30,8 +30,9 @@ public final class LocalMember {
     private long sequence;
 
     /**
-     * A member that sees nobody yet.
-     * @param firstSequence its requests have greater numbers
+     * Create a member that has not seen any other member yet.
+     * @param firstSequence a lower bound (exclusive) for the sequence numbers of its
+     * requests
      */
     public LocalMember(Member self, long firstSequence) {
         this.directory = new MembershipView(self);
@@ -42,17 +43,16 @@ public final class LocalMember {
         return this.directory.self().id();
     }
 
-    /** Whom it sees. */
     public MembershipView directory() {
         return this.directory;
     }
 
-    /** Whether another member has left or died. */
+    /** Return whether another member has left or crashed. */
     public boolean isGone(MemberId member) {
         return this.directory.isGone(member, this.now);
     }
 
-    /** Whether it hands its children over, to leave. */
+    /** Return whether this member is handing over its children in order to leave. */
     public boolean isDraining() {
         return this.directory.self().isLeaving();
     }
@@ -61,7 +61,7 @@ public final class LocalMember {
         return this.directory.members().getFirst().id().equals(self());
     }
 
-    /** Children to look at again. */
+    /** Return the queue of children to reconcile. */
     public WorkQueue work() {
         return this.work;
     }
@@ -74,12 +74,15 @@ public final class LocalMember {
         return this.outbox;
     }
 
-    /** Time of the signals that are decided on now. */
+    /** Return the time of the inputs that are currently being processed. */
     public Instant now() {
         return this.now;
     }
 
-    /** The same as the time at which a row is removed; 0 would say that it is not. */
+    /**
+     * Return the current time as a record's removal timestamp. Never returns 0, which
+     * means that a record is not removed.
+     */
     public long nowAsRemoval() {
         return Math.max(1, this.now.toEpochMilli());
     }
@@ -88,22 +91,22 @@ public final class LocalMember {
         this.now = now;
     }
 
-    /** Number of a request; greater than all before. */
+    /** Return a sequence number for a request that is greater than all previous ones. */
     public long nextSequence() {
         return ++this.sequence;
     }
 
     /**
-     * Least epoch for a child of which nothing is known any more: the clock in the upper
-     * part, so that it is greater than any epoch granted before, unless a child was
-     * granted a thousand times in a millisecond. Below 2^53 until 2303, so that JSON
-     * readers that know doubles only keep it exact.
+     * Return the lowest epoch to use for a child whose earlier epochs are unknown. The
+     * upper bits contain the current time, so the result exceeds every earlier epoch
+     * unless a child was granted a thousand times per millisecond. It stays below 2^53
+     * until the year 2303, so JSON parsers that use doubles represent it exactly.
      */
     public long freshEpoch() {
         return epochAt(this.now);
     }
 
-    /** The same by another clock. */
+    /** Return the {@link #freshEpoch() fresh epoch} for the given time. */
     public static long epochAt(Instant time) {
         return Math.max(1, time.toEpochMilli() - EPOCH_BASE) << EPOCH_BITS;
     }
@@ -117,10 +120,10 @@ public final class LocalMember {
         this.timers.at(this.now.plus(delay), action);
     }
 
-    /** Decides again after a while, also if nothing happens. */
+    /** Schedule a loop iteration after the given delay, even if no input arrives. */
     public void wakeAfter(Duration delay) {
         later(delay, () -> {
-            // the round that follows is all
+            // The timer only needs to trigger a loop iteration.
         });
     }
 
@@ -128,22 +131,25 @@ public final class LocalMember {
         this.outbox.add(new Effect.Send(node, message));
     }
 
-    /** Tells the application. */
+    /** Publish an event to the application. */
     public void tell(ProcessHubEvent event) {
         this.outbox.add(new Effect.Tell(event));
     }
 
-    /** Logs what an operator may want to know later. */
+    /** Log a message at INFO level. */
     public void note(String what) {
         this.outbox.add(new Effect.Note(what));
     }
 
-    /** Logs what an operator should know soon. */
+    /** Log a message at WARN level. */
     public void warn(String what) {
         this.outbox.add(new Effect.Warning(what));
     }
 
-    /** Does something that may fail, and must not take with it what comes after it. */
+    /**
+     * Run an action and report any failure instead of propagating it, so that subsequent
+     * work still runs.
+     */
     public void survive(String what, Runnable part) {
         try {
             part.run();

@@ -7,15 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member says with each hello besides who it is.
+ * The information that a member sends in each hello message in addition to its identity.
  *
- * @param settings those that others compare with their own, by the names of their
- * properties
- * @param pause the latest wish that it has heard of; null of an earlier version
+ * @param settings the settings that other members compare with their own, by property
+ * name
+ * @param pause the latest pause request that the member knows, or {@code null} if it runs
+ * an earlier version
  */
 public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause) {
 
-    /** Of a member that says nothing of itself. */
+    /** The profile of a member that has not sent one. */
     public static final MemberProfile NONE = new MemberProfile(Map.of(), null);
 
     public MemberProfile {

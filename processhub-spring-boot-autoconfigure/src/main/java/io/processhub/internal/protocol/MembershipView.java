@@ -17,16 +17,17 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is here: the nodes of the cluster, and the members that introduced themselves from
- * them. Tells members that are gone from those it has not heard of yet; only what the
- * gone ones held may be taken over.
+ * This member's view of the cluster: the nodes, and the members that have introduced
+ * themselves from those nodes. Distinguishes members that are down from members that are
+ * not known yet, because only the claims of the former may be taken over.
  */
 public final class MembershipView {
 
     /**
-     * How long a holder must be unknown before it is held to be gone, and how long silent
-     * nodes are asked who they are. Longer than the cluster keeps a node that does not
-     * answer, so that a paused one is not taken for a lost one.
+     * How long a holder must remain unknown before it is considered down, and how long
+     * silent nodes are prompted to introduce themselves. Longer than the cluster's
+     * timeout for an unresponsive node, so that a paused node is not mistaken for a lost
+     * one.
      */
     public static final Duration SILENCE = Duration.ofSeconds(10);
 
@@ -36,20 +37,23 @@ public final class MembershipView {
 
     private int mostMembers = 1;
 
-    /** Other nodes that have not said who they are, and since when they are here. */
+    /** Other nodes that have not introduced themselves, and when they were first seen. */
     private final Map<String, Instant> silentSince = new HashMap<>();
 
-    /** Those of them that were here before this member, and left without a word. */
+    /** Nodes that joined before this member and left without introducing themselves. */
     private final Set<String> missedElders = new LinkedHashSet<>();
 
     private Instant cameAt = Instant.MAX;
 
-    /** Other nodes that run no hub: they said so, or their member said goodbye. */
+    /**
+     * Other nodes that run no hub, because they reported so or their member sent a
+     * goodbye message.
+     */
     private final Set<String> absent = new LinkedHashSet<>();
 
     private volatile boolean acquainted;
 
-    /** In the order in which they came. */
+    /** All nodes, in the order in which they joined. */
     private SequencedSet<String> nodes = new LinkedHashSet<>();
 
     private Member self;
@@ -60,7 +64,6 @@ public final class MembershipView {
 
     private int protocol;
 
-    /** What members have said of themselves. */
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();
 
     public MembershipView(Member self) {
@@ -73,14 +76,15 @@ public final class MembershipView {
     }
 
     /**
-     * Number of the protocol that all nodes know, those without a hub included: what came
-     * with a later one has to wait until the last earlier one has gone.
+     * Return the protocol version that all nodes support, including nodes without a hub.
+     * Features of a later version must not be used until the last node with an earlier
+     * version has left.
      */
     public int protocol() {
         return this.protocol;
     }
 
-    /** What a member says of itself, this one included. */
+    /** Return the profile of a member, which may be this member. */
     public MemberProfile profile(MemberId id) {
         return this.profiles.getOrDefault(id, MemberProfile.NONE);
     }
@@ -90,27 +94,30 @@ public final class MembershipView {
         this.profiles.put(id, profile);
     }
 
-    /** When a node joined last. */
+    /** Return when a node last joined. */
     public Instant lastArrival() {
         return this.lastArrival;
     }
 
-    /** Members that are here, eldest first. May be asked from any thread. */
+    /** Return the connected members, oldest first. May be called from any thread. */
     public List<Member> members() {
         return this.roster.members();
     }
 
-    /** Members that are here and take children, eldest first. */
+    /** Return the connected members that accept children, oldest first. */
     public List<Member> up() {
         return this.roster.taking();
     }
 
-    /** A member if it is here and takes children, else null. */
+    /**
+     * Return the given member if it is connected and accepts children, otherwise {@code
+     * null}.
+     */
     public @Nullable Member findUp(MemberId id) {
         return up().stream().filter((member) -> member.id().equals(id)).findFirst().orElse(null);
     }
 
-    /** Members that are here and not about to leave, eldest first. */
+    /** Return the connected members that are not leaving, oldest first. */
     public List<Member> staying() {
         return members().stream().filter((member) -> !member.isLeaving()).toList();
     }
@@ -120,8 +127,8 @@ public final class MembershipView {
     }
 
     /**
-     * Whether it is known of every node of the cluster who its member is, or that it has
-     * none. May be asked from any thread.
+     * Return whether every node has either introduced its member or is known to have
+     * none. May be called from any thread.
      */
     public boolean isAcquainted() {
         return this.acquainted;
@@ -132,44 +139,44 @@ public final class MembershipView {
     }
 
     /**
-     * Whether a member can be relied on never to act again: it was here and has left, or
-     * nobody has heard of it for so long that it must have left before this member came.
-     * A holder that is new to this member is not gone: news of what it holds may be
-     * quicker than news of itself.
+     * Return whether a member can be treated as permanently down: it was present and has
+     * left, or it has been unknown for so long that it must have left before this member
+     * joined. A newly encountered holder is not down, because its claims may arrive
+     * before its hello message.
      */
     public boolean isGone(MemberId id, Instant now) {
         return !isHere(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE));
     }
 
-    /** Those of some members that were here and have left. */
+    /** Return those of the given members that were present and have left. */
     public List<MemberId> goneOf(Collection<MemberId> members) {
         return members.stream().filter((id) -> !isHere(id) && this.departures.has(id)).toList();
     }
 
-    /** Most members that were here at a time. */
+    /** Return the largest number of members that were present at the same time. */
     public int mostMembers() {
         return this.mostMembers;
     }
 
-    /** When a member left that is gone; long ago, if it was never here. */
+    /** Return when a member left, or {@link Instant#EPOCH} if it was never present. */
     public Instant departure(MemberId id) {
         return this.departures.timeOf(id);
     }
 
     /**
-     * Whether a member was lost after a time without a goodbye, and may come back with
-     * what it knew: nobody else has come to its address.
+     * Return whether a member was lost after the given time without a goodbye message and
+     * may return with its state, because no other member has taken its address.
      */
     public boolean missesMember(Instant since) {
         return this.departures.missSomebody(since, this.roster::hasSuccessor);
     }
 
-    /** When a member left last. */
+    /** Return when a member last left. */
     public Instant lastDeparture() {
         return this.departures.last();
     }
 
-    /** Other nodes of which nobody knows yet whether they have a member. */
+    /** Return the other nodes for which it is not yet known whether they run a member. */
     public List<String> silent() {
         return this.nodes.stream()
             .filter((node) -> !this.byNode.containsKey(node) && !node.equals(this.self.node())
@@ -177,7 +184,7 @@ public final class MembershipView {
             .toList();
     }
 
-    /** Other nodes that have no member, for all one can tell. */
+    /** Return the other nodes that are known or presumed to run no member. */
     public Set<String> memberless(Instant now) {
         Set<String> memberless = new LinkedHashSet<>(this.absent);
         silent().stream()
@@ -187,7 +194,7 @@ public final class MembershipView {
     }
 
     /**
-     * Takes note that no hub listens on a node. One that starts there later introduces
+     * Record that no hub is listening on a node. A hub that starts there later introduces
      * its member.
      */
     public void absent(String node) {
@@ -197,7 +204,7 @@ public final class MembershipView {
         }
     }
 
-    /** The node that has been in the cluster for longest, perhaps this one. */
+    /** Return the oldest node in the cluster, which may be the local one. */
     public String eldestNode() {
         return this.nodes.isEmpty() ? this.self.node() : this.nodes.getFirst();
     }
@@ -207,9 +214,9 @@ public final class MembershipView {
     }
 
     /**
-     * Takes note of the nodes. After a merge this node has another name, and everyone has
-     * to introduce himself anew.
-     * @return whether there was a merge
+     * Update the list of nodes. After a cluster merge the local node has a new name, and
+     * all members must introduce themselves again.
+     * @return whether a merge occurred
      */
     public boolean nodes(CoordinatorInput.NodesChanged signal, Instant at) {
         SequencedSet<String> now = new LinkedHashSet<>(signal.nodes());
@@ -229,7 +236,7 @@ public final class MembershipView {
             Member member = this.byNode.remove(node);
             if (member != null && !merged) {
                 if (member.isLeaving()) {
-                    // it was about to say so
+                    // The member was about to send its goodbye message.
                     goodbye(member.id());
                 }
                 this.departures.add(member.id(), at);
@@ -240,8 +247,9 @@ public final class MembershipView {
     }
 
     /**
-     * A node that left before it could say who it is may have run a member: it counts
-     * among those that were here at a time. One that was silent for long ran none.
+     * Account for nodes that left before introducing themselves. Such a node may have run
+     * a member, so it counts toward the largest membership. A node that was silent for a
+     * long time is assumed to have run none.
      */
     private void missSilent(Set<String> now, Instant at) {
         this.silentSince.keySet().retainAll(silent());
@@ -254,16 +262,18 @@ public final class MembershipView {
     }
 
     /**
-     * Whether a node has left that was here before this member, and may have known more:
-     * one that was paused goes on elsewhere.
+     * Return whether a node that joined before this member has left without introducing
+     * itself. It may have known more than this member and, if it was only paused, may
+     * continue elsewhere.
      */
     public boolean hasMissedElder() {
         return !this.missedElders.isEmpty();
     }
 
     /**
-     * Takes note of a member; a hello may come after its goodbye.
-     * @return whether it is known now
+     * Register a member from its hello message. A hello that arrives after the member's
+     * goodbye message is ignored.
+     * @return whether the member is now known
      */
     public boolean introduce(Member member, Instant now) {
         if (member.id().equals(this.self.id()) || this.departures.hasLeftForGood(member.id())) {
@@ -288,18 +298,21 @@ public final class MembershipView {
         return true;
     }
 
-    /** Whether a member said goodbye, and nobody else came to its address since. */
+    /**
+     * Return whether a member left gracefully, and no other member has taken its address
+     * since.
+     */
     public boolean saidGoodbye(MemberId member) {
         return this.departures.saidGoodbye(member.address()) && !isHere(member);
     }
 
-    /** Whether the member at an address has said goodbye, or is about to. */
+    /** Return whether the member at an address has left gracefully or is leaving. */
     public boolean hasLeft(String address) {
         Member member = this.roster.at(address);
         return (member != null) ? member.isLeaving() : this.departures.saidGoodbye(address);
     }
 
-    /** Takes note that a member left for good. */
+    /** Record that a member has left permanently. */
     public void leave(MemberId id, Instant now) {
         this.departures.neverComesBack(id, now);
         goodbye(id);
@@ -322,7 +335,10 @@ public final class MembershipView {
         }
     }
 
-    /** Changes what others know of this member, unless it is about to leave. */
+    /**
+     * Update the description of this member that other members see. Has no effect once
+     * this member is leaving.
+     */
     public void change(UnaryOperator<Member> change) {
         if (!this.self.isLeaving()) {
             this.self = change.apply(this.self);

@@ -16,8 +16,8 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members tell each other. May be lost, delayed, repeated or overtaken; nothing
- * rests on it alone.
+ * A message between members. Messages may be lost, delayed, duplicated or reordered, so
+ * correctness never depends on the delivery of a single message.
  */
 public sealed interface Message
         permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartAnswer, Message.MoveChild,
@@ -26,21 +26,21 @@ public sealed interface Message
         Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, VotingMessage, CallMessage {
 
     /**
-     * Number of the protocol of this version. Raised with whatever members must not do or
-     * send before all others know it, see {@link MembershipView#protocol()}.
+     * The protocol version of this release. Increase it for any behavior or message that
+     * members must not use until all other members support it (see {@link
+     * MembershipView#protocol()}).
      */
     int PROTOCOL = 1;
 
     /**
-     * Who this member is, and that it runs the hub.
+     * Introduces the sender as a member that runs the hub.
      *
      * @param member the sender
-     * @param answer whether this answers another hello, so that it needs no answer
-     * @param knowsVoters whether the sender knows whose votes count, or that somebody
-     * does
-     * @param missesMember whether the sender has lost a member that may come back
-     * @param informed whether the sender has all rows there were when it came
-     * @param profile what else it says of itself
+     * @param answer whether this is a reply to another hello, and so needs no reply
+     * @param knowsVoters whether the sender knows the voter set, or knows that one exists
+     * @param missesMember whether the sender has lost a member that may return
+     * @param informed whether the sender has all records that existed when it joined
+     * @param profile the sender's settings and pause state
      */
     record Hello(Member member, boolean answer, boolean knowsVoters, boolean missesMember, boolean informed,
             MemberProfile profile) implements Message {
@@ -50,18 +50,20 @@ public sealed interface Message
         }
     }
 
-    /** This member leaves for good. */
+    /** Announces that the sender is leaving permanently. */
     record Goodbye(MemberId member) implements Message {
     }
 
     /**
-     * Please start these children, which you own.
+     * A request to the owner of children to start them.
      *
-     * @param replyTo node that asks
-     * @param request number of the call there; also the {@link ChildRecord#startId()}
-     * @param hops how often the request was passed on
-     * @param awaitBuilt whether to answer when they are built, or could not be
-     * @param unlessStopped whether those that were stopped stay so
+     * @param replyTo the requesting node
+     * @param request the ID of the request on that node, which also becomes the {@link
+     * ChildRecord#startId()}
+     * @param hops how often the request has been forwarded
+     * @param awaitBuilt whether to respond only after the creation of the beans has
+     * succeeded or failed
+     * @param unlessStopped whether children that were stopped remain stopped
      */
     record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
             boolean unlessStopped) implements Message {
@@ -74,17 +76,20 @@ public sealed interface Message
             this(replyTo, request, specs, hops, false, false);
         }
 
-        /** The same request for some of its children, one hop further. */
+        /** Return a copy of this request for forwarding some of its children. */
         public StartChildren passedOn(List<ChildSpec> some) {
             return new StartChildren(this.replyTo, this.request, some, this.hops + 1, this.awaitBuilt,
                     this.unlessStopped);
         }
     }
 
-    /** What became of a {@link StartChildren}, for some of its children. */
+    /** The response to {@link StartChildren} for some of its children. */
     record StartAnswer(long request, Map<ChildKey, Claim> started, List<ChildError> errors) implements Message {
 
-        /** Why a start is refused that would undo a stop. */
+        /**
+         * The reason for rejecting a start that would undo a stop. The receiver compares
+         * this text, so it must be the same in all versions.
+         */
         public static final String STOPPED = "it was stopped before its start was answered";
 
         public StartAnswer {
@@ -94,29 +99,29 @@ public sealed interface Message
     }
 
     /**
-     * Please hand over a child that you hold.
+     * A request to the holder of a child to hand it over.
      *
-     * @param epoch of the claim under which you hold it
+     * @param epoch the epoch of the holder's claim
      */
     record MoveChild(ChildKey key, long epoch, MemberId target) implements Message {
     }
 
     /**
-     * An operator wants the receiver to change, and has asked the sender.
+     * An operator command that the sender forwards to the affected member.
      *
-     * @param member who is meant; whoever came after it is not
-     * @param weight share of the children, for {@link Operation#WEIGHT}
+     * @param member the affected member; a successor of that member ignores the command
+     * @param weight the new weight, for {@link Operation#WEIGHT}
      */
     record Operate(MemberId member, Operation operation, double weight) implements Message {
 
-        /** What a member can be told. */
+        /** The commands that an operator can send to a member. */
         public enum Operation {
 
-            /** Keep your children, and take no others. */
+            /** Retain the current children, but accept no new ones. */
             CORDON,
-            /** Take children again. */
+            /** Accept children again. */
             UNCORDON,
-            /** Take another share of the children. */
+            /** Change the member's share of the children. */
             WEIGHT,
             /** Hand over all children, and leave. */
             DRAIN
@@ -125,18 +130,21 @@ public sealed interface Message
 
     }
 
-    /** Please let children that were moved to you by hand go where they belong. */
+    /** A request to return the receiver's manually moved children to their owners. */
     record Rebalance() implements Message {
     }
 
-    /** Please ask the sources of children soon, if that is up to you. */
+    /**
+     * A request to poll soon those child sources for which the receiver is responsible.
+     */
     record Refresh() implements Message {
     }
 
     /**
-     * Poll a source, apply the result, and respond with {@link SourcePolled}.
+     * A request to poll a source, apply the result, and respond with {@link
+     * SourcePolled}.
      *
-     * @param replyTo node of the sender
+     * @param replyTo the requesting node
      */
     record PollSource(String replyTo, long request, String source) implements Message {
     }
@@ -156,9 +164,10 @@ public sealed interface Message
     }
 
     /**
-     * Please build the beans of these children, which are about to come to you.
+     * A request to create the beans of children that are about to migrate to the
+     * receiver.
      *
-     * @param replyTo node where they run
+     * @param replyTo the node on which the children currently run
      */
     record PrepareChildren(String replyTo, List<ChildSpec> specs) implements Message {
 
@@ -168,10 +177,10 @@ public sealed interface Message
     }
 
     /**
-     * What became of a {@link PrepareChildren}, for some of its children.
+     * The response to {@link PrepareChildren} for some of its children.
      *
-     * @param member who was to prepare them
-     * @param failures children that cannot come, and why
+     * @param member the member that received the request
+     * @param failures the children that cannot migrate to that member, with the reasons
      */
     record ChildrenPrepared(MemberId member, List<ChildKey> ready, Map<ChildKey, String> failures) implements Message {
 
@@ -181,7 +190,9 @@ public sealed interface Message
         }
     }
 
-    /** Children that were given to the sender run there now. */
+    /**
+     * Reports that children that were transferred to the sender are now running there.
+     */
     record Arrived(MemberId member, List<ChildKey> keys) implements Message {
 
         public Arrived {
@@ -214,11 +225,11 @@ public sealed interface Message
 
     }
 
-    /** How busy a member is, from 0 to 1. */
+    /** Reports a member's load, from 0 to 1. */
     record Load(MemberId member, double load) implements Message {
     }
 
-    /** Rows of the registry as the sender knows them. */
+    /** Registry records from the sender's view. */
     record Rows(List<ChildRecord> rows) implements Message {
 
         public Rows {
@@ -226,7 +237,10 @@ public sealed interface Message
         }
     }
 
-    /** Rows that are news to the sender; those to whom they are news pass them on. */
+    /**
+     * Gossip with records that were new to the sender. A receiver forwards those that are
+     * also new to it.
+     */
     public record Rumours(List<ChildRecord> rows) implements Message {
 
         public Rumours {
@@ -235,13 +249,13 @@ public sealed interface Message
     }
 
     /**
-     * Digest of the sender's view; the receiver sends its rows of the buckets that
-     * differ.
+     * A digest of the sender's view. The receiver responds with its records in the
+     * buckets that differ.
      *
-     * @param replyTo node that asks
-     * @param buckets see {@link RegistryView#digest()}
-     * @param answer whether this answers another digest, so that the receiver sends none
-     * back
+     * @param replyTo the requesting node
+     * @param buckets see {@code RegistryView.digest()}
+     * @param answer whether this is a reply to another digest, so that the receiver does
+     * not send its own
      */
     record Digest(String replyTo, List<Long> buckets, boolean answer) implements Message {
 
@@ -251,10 +265,11 @@ public sealed interface Message
     }
 
     /**
-     * The sender has just come: please send it all rows of the buckets that differ.
+     * A request from a member that has just joined for all records in the buckets that
+     * differ.
      *
-     * @param replyTo node that asks
-     * @param buckets see {@link RegistryView#digest()}
+     * @param replyTo the requesting node
+     * @param buckets see {@code RegistryView.digest()}
      */
     record SyncRequest(String replyTo, List<Long> buckets) implements Message {
 
@@ -263,7 +278,7 @@ public sealed interface Message
         }
     }
 
-    /** All rows that were asked for by {@link SyncRequest} have been sent. */
+    /** Signals that all records for a {@link SyncRequest} have been sent. */
     record SyncEnd() implements Message {
     }
 

@@ -1,17 +1,19 @@
 package io.processhub.internal.protocol;
 
 /**
- * Whether children that run stay where they are, on all members, because somebody wants
- * it.
+ * An operator's request to pause or resume the moves of running children on all members.
  *
- * @param number greater for a later wish; 0 if there was none
- * @param on whether they stay
+ * @param number greater for a later request, or 0 if there has been none
+ * @param on whether moves are paused
  */
 public record MovePause(long number, boolean on) {
 
     static final MovePause NONE = new MovePause(0, false);
 
-    /** Of two wishes of the same moment the one for a pause holds. */
+    /**
+     * Return whether this request supersedes another. If both have the same number, the
+     * request to pause wins.
+     */
     boolean isAfter(MovePause other) {
         return this.number > other.number || this.number == other.number && this.on && !other.on;
     }

@@ -12,14 +12,14 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 
 /**
- * Effects of one signal. What goes to the same place goes in one batch: commands, rows,
- * answers.
+ * Collects the effects of one loop iteration. Records to publish, and start responses for
+ * the same request, are combined into batches.
  */
 public final class Outbox {
 
     /**
-     * Most rows, commands or specs in one batch: keeps one batch from holding up all that
-     * comes after it.
+     * Maximum number of records, commands or specs in a batch, so that one batch does not
+     * delay all subsequent work.
      */
     public static final int BATCH = 5000;
 
@@ -39,7 +39,7 @@ public final class Outbox {
         this.effects.add(effect);
     }
 
-    /** Publishes a row that this member has written or found. */
+    /** Publish a record that this member has written or discovered. */
     public void publish(ChildRecord row) {
         this.rows.put(row.key(), row);
     }
@@ -58,9 +58,12 @@ public final class Outbox {
     }
 
     /**
-     * Everything since the last call. Rows go first, so that whoever hears an answer or a
-     * goodbye knows already what it is about, and answers next, so that they go together.
-     * @param publisher asked only if there are rows
+     * Remove and return all effects since the last call. Records come first, so that a
+     * member that receives a response or a goodbye message already has the records that
+     * it refers to. Start responses come next, so that they are sent together with the
+     * records.
+     * @param publisher creates the effects that publish records; called only if there are
+     * any
      */
     public List<Effect> take(Function<List<ChildRecord>, List<Effect>> publisher) {
         List<Effect> taken = new ArrayList<>();

@@ -16,28 +16,29 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One compare-and-set on one row of the registry map. The map applies it where the row is
- * and answers the row as it then stands; whoever sent it reads from that row whether it
- * succeeded. Applying a command twice does the same as applying it once, so a call
- * without an answer may be repeated.
+ * A compare-and-set on one record of the registry map. The map applies the command on the
+ * node that stores the record and returns the resulting record, from which the sender
+ * determines whether the command succeeded. Commands are idempotent, so a call that
+ * received no response may be retried.
  */
 public sealed interface RegistryCommand {
 
     ChildKey key();
 
     /**
-     * The row after the command; the same instance if nothing changed; null if there is
-     * no row.
-     * @param current row as it stands, null if there is none
+     * Apply this command to a record.
+     * @param current the current record, or {@code null} if there is none
+     * @return the resulting record, the same instance if nothing changed, or {@code null}
+     * if there is no record
      */
     @Nullable ChildRecord apply(@Nullable ChildRecord current);
 
     /**
-     * Writes a new row with a claim, unless the child exists.
+     * Creates a record with a claim, unless the child exists.
      *
-     * @param startId number of the call, kept in the row
-     * @param freshEpoch epoch for a child that has no row
-     * @param unlessStopped whether a tombstone stays, too
+     * @param startId the ID of the start request, which is stored in the record
+     * @param freshEpoch the epoch for a child that has no record
+     * @param unlessStopped whether a tombstone also prevents the creation
      */
     record Create(ChildSpec spec, long startId, MemberId member, Role role, long freshEpoch,
             boolean unlessStopped) implements RegistryCommand {
@@ -61,13 +62,13 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Takes a claim that is free, or that members hold who are gone.
+     * Takes a claim that is free, or whose holder is down.
      *
-     * @param expectedEpoch epoch of the row on which the decision was made
-     * @param gone holders whose claims are void
-     * @param copies most claims the child may have
-     * @param leastEpoch least epoch of the claim
-     * @param error error text of the new claim
+     * @param expectedEpoch the epoch of the record on which the decision was based
+     * @param gone the holders whose claims are no longer valid
+     * @param copies the maximum number of claims for the child
+     * @param leastEpoch the minimum epoch of the new claim
+     * @param error the error text of the new claim
      */
     record Take(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, Role role, int copies,
             long leastEpoch, @Nullable String error) implements RegistryCommand {
@@ -100,14 +101,14 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Gives a claim to another member, with the next epoch, in one step. A parked child
-     * gets another try there.
+     * Atomically transfers a claim to another member with the next epoch. A parked child
+     * gets another attempt on that member.
      *
-     * @param member the holder; it has stopped the child, unless that moves hot
-     * @param epoch epoch of its claim
-     * @param target the new holder, which may be the same one; null if there is none,
-     * then the claim is free
-     * @param leastEpoch least epoch of the new claim
+     * @param member the holder, which has stopped the child unless this is a hot move
+     * @param epoch the epoch of the holder's claim
+     * @param target the new holder, which may be the same member, or {@code null} to
+     * release the claim
+     * @param leastEpoch the minimum epoch of the new claim
      */
     record Transfer(ChildKey key, MemberId member, long epoch, @Nullable MemberId target,
             long leastEpoch) implements RegistryCommand {
@@ -131,14 +132,15 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Makes a replica that stands by the active one, with the next epoch, in one step:
-     * whoever was active before is not any more.
+     * Atomically promotes a standby to the active replica with the next epoch, and
+     * demotes the previously active replica.
      *
-     * @param expectedEpoch epoch of the row on which the decision was made
-     * @param gone holders whose claims are void, or given up by this
-     * @param member who becomes active
-     * @param leastEpoch least epoch of its claim
-     * @param error error text of its claim; null to leave that unchanged
+     * @param expectedEpoch the epoch of the record on which the decision was based
+     * @param gone the holders whose claims are no longer valid, or are released by this
+     * command
+     * @param member the member that becomes active
+     * @param leastEpoch the minimum epoch of its claim
+     * @param error the error text of its claim, or {@code null} to leave it unchanged
      */
     record Promote(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, long leastEpoch,
             @Nullable String error) implements RegistryCommand {
@@ -174,7 +176,7 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Says how a replica fares, and its role; with a higher incarnation, restarts it.
+     * Updates the status and role of a replica. A higher incarnation number restarts it.
      */
     record Update(ChildKey key, MemberId member, long epoch, Claim.State state, int incarnation, @Nullable String error,
             @Nullable Role role) implements RegistryCommand {
@@ -203,12 +205,12 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Changes what should run: everything but the type of the child. Whoever runs it
-     * finds the difference.
+     * Changes a child's spec, except for its type. The holders detect the difference when
+     * they reconcile the child.
      *
-     * @param revision of the spec from then on, greater than the one that the sender
-     * knows, and than the time in milliseconds since 1970 at least: of two specs that
-     * were changed on the two sides of a split the later one stays
+     * @param revision the new revision of the spec; greater than the revision that the
+     * sender knows, and at least the current time in milliseconds since 1970, so that the
+     * later change wins if both sides of a partition changed the spec
      */
     record ChangeSpec(ChildSpec spec, long revision) implements RegistryCommand {
 
@@ -223,7 +225,8 @@ public sealed interface RegistryCommand {
                     || current.spec().equals(this.spec) || !current.spec().type().equals(this.spec.type())) {
                 return current;
             }
-            // who takes over a row that has come back has to know that it has
+            // Retain the version of a recovered record, which tells the member that takes
+            // it over that it was recovered.
             long version = StoredRow.isRecovered(current) ? current.version() : current.version() + 1;
             return new ChildRecord(this.spec, current.epoch(), version, current.claims(), current.startId(), 0,
                     this.revision);
@@ -232,10 +235,10 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Says that the child should run nowhere. Claims stay until their holders have
-     * stopped it.
+     * Marks a child as stopped. The claims remain until their holders have stopped the
+     * child.
      *
-     * @param now milliseconds since 1970, not 0
+     * @param now the current time in milliseconds since 1970; must not be 0
      */
     record Remove(ChildKey key, long now) implements RegistryCommand {
 
@@ -248,11 +251,11 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Says that a child should run nowhere, if it was started by this call. Claims stay
-     * as they do with {@link Remove}.
+     * Marks a child as stopped if the given request started it. The claims remain, as
+     * with {@link Remove}.
      *
-     * @param startId number of the call
-     * @param now milliseconds since 1970, not 0
+     * @param startId the ID of the start request
+     * @param now the current time in milliseconds since 1970; must not be 0
      */
     record Withdraw(ChildKey key, long startId, long now) implements RegistryCommand {
 
@@ -265,10 +268,10 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Gives up a claim for good because the child has completed: it should run nowhere.
+     * Releases a claim and marks the child as stopped, because it has completed.
      *
-     * @param epoch epoch of the claim
-     * @param now milliseconds since 1970, not 0
+     * @param epoch the epoch of the claim
+     * @param now the current time in milliseconds since 1970; must not be 0
      */
     record Complete(ChildKey key, MemberId member, long epoch, long now) implements RegistryCommand {
 
@@ -285,12 +288,13 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Brings the map up to a row that a view knows and the map has lost, or lost and
-     * written anew since. The next Create after a tombstone jumps ahead by itself.
+     * Restores a record from a member's view after the map has lost it, or has lost it
+     * and created an older one since. A tombstone is restored unchanged, because the next
+     * {@link Create} raises the epoch by itself.
      *
-     * @param row row of the view
-     * @param leastEpoch least epoch of a row that should run: greater than any that was
-     * granted unseen
+     * @param row the record from the view
+     * @param leastEpoch the minimum epoch for a child that should run; greater than any
+     * epoch that may have been granted without the sender's knowledge
      */
     record Restore(ChildRecord row, long leastEpoch) implements RegistryCommand {
 
@@ -304,7 +308,8 @@ public sealed interface RegistryCommand {
             if (current != null && !this.row.isNewerThan(current)) {
                 return current;
             }
-            // a tombstone must not outdo a child started on the other side of a split
+            // Do not raise a tombstone's epoch: it must not supersede a child that was
+            // started on the other side of a partition.
             if (this.row.isRemoved()) {
                 return this.row;
             }
@@ -315,7 +320,8 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Forgets the row of a child that was stopped, if nothing has happened to it since.
+     * Deletes the record of a stopped child, unless the record has changed in the
+     * meantime.
      */
     record Purge(ChildKey key, long epoch, long version) implements RegistryCommand {
 
@@ -329,12 +335,17 @@ public sealed interface RegistryCommand {
 
     }
 
-    /** Changes nothing, so that the row is answered as it stands. */
+    /**
+     * Return a command that changes nothing, so that the map returns the current record.
+     */
     static RegistryCommand read(ChildKey key) {
         return new Purge(key, -1, -1);
     }
 
-    /** Grants that may have been lost unseen together with a row. */
+    /**
+     * Upper bound of the number of epochs that may have been granted unnoticed before a
+     * record was lost.
+     */
     long UNSEEN = 1024;
 
     private static @Nullable Claim held(@Nullable ChildRecord row, MemberId member, long epoch) {
@@ -351,7 +362,8 @@ public sealed interface RegistryCommand {
     private static ChildRecord changed(ChildRecord row, long epoch, List<Claim> claims, long removedAt) {
         ChildSpec spec = row.spec();
         if (removedAt != 0 && claims.isEmpty()) {
-            // there may be many, for long: to stay stopped a child needs no more
+            // Tombstones can be numerous and long-lived, so retain only what is needed to
+            // keep the child stopped.
             spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), Map.of(), null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }

@@ -12,9 +12,8 @@ import io.processhub.Succession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members that are here at a time, eldest first. What is needed to look them up is made
- * when somebody does: while many of them introduce themselves, each has a roster of its
- * own.
+ * A snapshot of the connected members, oldest first. The lookup indexes are built lazily,
+ * because a new snapshot is created for each member that introduces itself.
  */
 final class Roster {
 
@@ -31,12 +30,12 @@ final class Roster {
         this.taking = List.copyOf(Succession.taking(this.members));
     }
 
-    /** May be asked from any thread. */
+    /** Return all members. May be called from any thread. */
     List<Member> members() {
         return this.members;
     }
 
-    /** Those of them that take children. May be asked from any thread. */
+    /** Return the members that accept children. May be called from any thread. */
     List<Member> taking() {
         return this.taking;
     }
@@ -50,7 +49,10 @@ final class Roster {
         return known.contains(id);
     }
 
-    /** The member at an address; the youngest, if another one has yet to be missed. */
+    /**
+     * Return the member at an address, or the newest one if its predecessor has not been
+     * removed yet.
+     */
     @Nullable Member at(String address) {
         Map<String, Member> known = this.byAddress;
         if (known == null) {
@@ -63,7 +65,7 @@ final class Roster {
         return known.get(address);
     }
 
-    /** Whether someone else has come to the address of a member. */
+    /** Return whether another member now has the given member's address. */
     boolean hasSuccessor(MemberId before) {
         Member now = at(before.address());
         return now != null && !now.id().equals(before);

@@ -4,15 +4,17 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Settings that have to be the same on all members, as this one tells them to the others.
+ * The settings that must be the same on all members, as this member reports them to the
+ * others.
  *
- * @param values by the names of their properties
- * @param reader makes the strategies that another member's values name; throws an
- * {@link IllegalArgumentException} or the like if this member does not have them
+ * @param values the values by property name
+ * @param reader creates the strategies that another member's values specify; throws a
+ * runtime exception, such as {@link IllegalArgumentException}, if they are not available
+ * on this member
  */
 public record SharedSettings(Map<String, String> values, Function<Map<String, String>, OwnerStrategies> reader) {
 
-    /** Of a member that says nothing of its settings. */
+    /** The settings of a member that reports none. */
     public static final SharedSettings NONE = new SharedSettings(Map.of(), (values) -> {
         throw new IllegalArgumentException("settings: " + values + " (expected: none)");
     });

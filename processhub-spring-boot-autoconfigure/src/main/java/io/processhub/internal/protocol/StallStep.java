@@ -2,7 +2,9 @@ package io.processhub.internal.protocol;
 
 import java.util.Locale;
 
-/** What a child that should run, and does not, is waiting for. */
+/**
+ * The step that a stalled child (one that should be running but is not) is waiting for.
+ */
 public enum StallStep {
 
     /** This member has no quorum. */

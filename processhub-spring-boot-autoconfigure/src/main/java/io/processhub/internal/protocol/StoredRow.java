@@ -7,15 +7,16 @@ import io.processhub.ChildSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a row of the registry outlives all members, and what it is when it comes back.
- * Claims do not: members of an earlier life never return.
+ * Defines which parts of a registry record are persisted in the durable store, and how
+ * the record is recovered after all members have been down. Claims are not persisted,
+ * because the members that held them never return.
  */
 public final class StoredRow {
 
     /**
-     * Version of a row that has come back and that nobody has taken over. Less than that
-     * of any other row, so that a member that still knows the child, with its claims,
-     * knows better.
+     * The version of a recovered record that no member has taken over yet. It is lower
+     * than any other version, so that the record of a member that still knows the child
+     * and its claims takes precedence.
      */
     private static final long RECOVERED = -1;
 
@@ -23,8 +24,8 @@ public final class StoredRow {
     }
 
     /**
-     * A row as it comes back. One of a child that was stopped is as it was: it must not
-     * be outdone by older news of the child.
+     * Create a record from persisted values. A tombstone retains its version, so that
+     * older updates of the child cannot supersede it.
      */
     public static ChildRecord recovered(ChildSpec spec, long epoch, long version, long startId, long removedAt,
             long revision) {
@@ -37,11 +38,12 @@ public final class StoredRow {
     }
 
     /**
-     * Whether the store has to be told of a change before it may be answered: the child
-     * was started, changed or stopped, or its epoch left the block of
-     * {@link RegistryCommand#UNSEEN} in which the stored one lies. So most grants need no
-     * store, and yet none is granted again in another life.
-     * @param before the row as it was, null if there was none
+     * Return whether a change must be persisted before it is acknowledged. That is the
+     * case if the child was started, updated or stopped, or if its epoch has left the
+     * block of {@link RegistryCommand#UNSEEN} epochs that contains the persisted one.
+     * Most new epochs therefore need no write, and still no epoch is reused after a full
+     * restart of the cluster.
+     * @param before the previous record, or {@code null} if there was none
      */
     public static boolean differs(@Nullable ChildRecord before, ChildRecord after) {
         return before == null || before.startId() != after.startId() || before.removedAt() != after.removedAt()
@@ -53,9 +55,9 @@ public final class StoredRow {
     }
 
     /**
-     * Least epoch of the next grant: above all that may have been granted in an earlier
-     * life.
-     * @param fresh what the clock says
+     * Return the minimum epoch for the next claim. For a recovered record, it exceeds
+     * every epoch that may have been granted before the cluster restarted.
+     * @param fresh the epoch derived from the clock
      */
     public static long nextEpoch(ChildRecord row, long fresh) {
         return isRecovered(row) ? Math.max((block(row.epoch()) + 1) * RegistryCommand.UNSEEN, fresh) : row.epoch() + 1;

@@ -3,15 +3,15 @@ package io.processhub.internal.protocol;
 import java.util.Comparator;
 
 /**
- * Number of an electorate. Later ones are greater; no two electorates have the same.
+ * The unique version of a {@link VoterSet}. Later voter sets have greater terms.
  *
- * @param ballot grows with every member that sets out to change the electorate
- * @param leader address of that member, which tells two with the same ballot apart
- * @param index counts the changes it made
+ * @param ballot increases each time a member starts a new attempt to change the voter set
+ * @param leader the address of that member, which breaks ties between equal ballots
+ * @param index the number of changes that the member has made under this ballot
  */
 public record Term(long ballot, String leader, int index) implements Comparable<Term> {
 
-    /** Before the first electorate. */
+    /** The term before the first voter set. */
     public static final Term NONE = new Term(0, "", 0);
 
     private static final Comparator<Term> ORDER = Comparator.comparingLong(Term::ballot)
@@ -27,7 +27,7 @@ public record Term(long ballot, String leader, int index) implements Comparable<
         return compareTo(other) > 0;
     }
 
-    /** The first term of its ballot. */
+    /** Return the first term of this term's ballot. */
     public Term first() {
         return (this.index == 0) ? this : new Term(this.ballot, this.leader, 0);
     }

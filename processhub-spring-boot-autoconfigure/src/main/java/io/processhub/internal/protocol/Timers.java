@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done later. Actions that have lost their reason must find that out
- * themselves; those that come again and again arm themselves first, so that a failure
- * does not end them.
+ * A queue of scheduled actions. Actions cannot be canceled, so each must check whether it
+ * is still needed. A periodic action schedules its next run first, so that a failure does
+ * not end the series.
  */
 public final class Timers {
 

@@ -11,16 +11,17 @@ import io.processhub.PartitionToleranceStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who votes, and how many votes make a quorum.
+ * The members that vote, and the number of votes that form a quorum.
  *
- * @param term number of this electorate
- * @param voters addresses of those who vote, each with the term in which it was let in
- * @param letIn who was let in, by address: another member there has yet to learn what
- * that one agreed to
- * @param quorum votes needed; more than half of the voters
- * @param resizedTo size of the cluster that someone has set by hand, 0 if nobody has
- * @param floor every epoch granted from now on is greater: those who knew of the epochs
- * granted before may all have been lost
+ * @param term the version of this voter set
+ * @param voters the addresses of the voters, each with its admission term (the term in
+ * which it was added)
+ * @param letIn the member that was added at each address; any other member at that
+ * address must first learn what its predecessor accepted
+ * @param quorum the number of votes required, which is more than half of the voters
+ * @param resizedTo the cluster size that an operator has set, or 0 if none was set
+ * @param floor the value that every epoch granted from now on must exceed, because all
+ * voters that knew the earlier epochs may have been lost
  */
 public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String, MemberId> letIn, int quorum,
         int resizedTo, long floor) {
@@ -31,10 +32,10 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /**
-     * One that an arbiter outside the cluster decides.
-     * @param number grows with every ruling
-     * @param voters who votes, each with the term in which it was let in; all of them are
-     * a quorum
+     * Create a voter set that is managed by an arbiter. Its quorum consists of all
+     * voters.
+     * @param number the number of the {@link ArbiterRecord}
+     * @param voters the voters, each with its admission term
      */
     public static VoterSet ruled(long number, SequencedMap<MemberId, Term> voters, long floor) {
         LinkedHashMap<String, Term> terms = new LinkedHashMap<>();
@@ -46,7 +47,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
         return new VoterSet(new Term(number, "", 0), terms, letIn, Math.max(1, terms.size()), 0, floor);
     }
 
-    /** Whether an arbiter outside the cluster has decided who votes. */
+    /** Return whether this voter set is managed by an arbiter. */
     public boolean isRuled() {
         return this.term.leader().isEmpty();
     }
@@ -56,31 +57,36 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /**
-     * Term in which a member was let in; null if it does not vote. One that was restarted
-     * votes in place of the one before, unless an arbiter has named that very one.
+     * Return the term in which a member was added, or {@code null} if it is not a voter.
+     * A restarted member votes in place of its predecessor at the same address, except
+     * under an arbiter, where only the exact member that was added is a voter.
      */
     public @Nullable Term admission(MemberId member) {
         return (isRuled() && !hasLetIn(member)) ? null : this.voters.get(member.address());
     }
 
     /**
-     * Whether it is this member that was let in, and not an earlier one at its address.
+     * Return whether this exact member was added, rather than a predecessor at its
+     * address.
      */
     public boolean hasLetIn(MemberId member) {
         return member.equals(this.letIn.get(member.address()));
     }
 
-    /** Whether all who vote in an earlier one still do, and none was let in anew. */
+    /**
+     * Return whether all voters of an earlier set are still voters, and none was removed
+     * and added again.
+     */
     public boolean keepsAll(VoterSet earlier) {
         return this.voters.entrySet().containsAll(earlier.voters.entrySet());
     }
 
-    /** Whether it is the next one after an earlier one, with none in between. */
+    /** Return whether this set directly succeeds an earlier one. */
     public boolean follows(VoterSet earlier) {
         return this.term.equals(earlier.term.next());
     }
 
-    /** The same one, confirmed by another leader. */
+    /** Return a copy with the given term, for another proposer to confirm. */
     public VoterSet in(Term term) {
         return new VoterSet(term, this.voters, this.letIn, this.quorum, this.resizedTo, this.floor);
     }
@@ -112,8 +118,8 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /**
-     * The most voters, up to {@code available}, of which any two quorums have one in
-     * common, so that no two sides of a split have a quorum.
+     * Return the largest number of voters, up to {@code available}, for which any two
+     * quorums share a voter, so that at most one side of a partition has a quorum.
      */
     public int bestSize(PartitionToleranceStrategy strategy, int available) {
         int size = available;
@@ -124,20 +130,25 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /**
-     * How many have to agree to a change of the electorate. Fewer than a quorum may be
-     * enough: where a quorum is out of reach, others can still be let in to make one. If
-     * an arbiter decides, each of them knows of all that was granted, so one is enough.
+     * Return the number of voters that must accept a change of the voter set. This may be
+     * less than a quorum, so that voters can still be added when a quorum is out of
+     * reach. Under an arbiter every voter knows all grants, so one is sufficient.
      */
     public int majority() {
         return isRuled() ? 1 : this.voters.size() / 2 + 1;
     }
 
-    /** The fewest voters of which one is in any majority. */
+    /**
+     * Return the smallest number of voters that is guaranteed to overlap with every
+     * majority.
+     */
     public int blocking() {
         return this.voters.size() - majority() + 1;
     }
 
-    /** How many of some votes count. */
+    /**
+     * Return how many of the given votes, keyed by address, are from voters in this set.
+     */
     public int count(Map<String, ?> votes) {
         int count = 0;
         for (String voter : this.voters.keySet()) {

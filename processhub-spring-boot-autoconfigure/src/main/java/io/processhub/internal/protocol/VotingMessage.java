@@ -11,8 +11,8 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members say to each other so that no child ever runs twice: requests for a lease,
- * for grants, and changes of the electorate.
+ * A message of the quorum protocol, which prevents a child from running twice. These
+ * messages renew leases, request grants, and change the voter set.
  */
 public sealed interface VotingMessage extends Message {
 
@@ -21,17 +21,18 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * Please confirm that nobody else holds what I hold.
+     * A request to renew the sender's lease by confirming that no other member holds its
+     * children.
      *
-     * @param holder who asks
-     * @param replyTo its node
-     * @param sequence number of the request, greater than all before
-     * @param term electorate in which the vote counts
-     * @param electorate the same in full, if the voter may not know it
-     * @param version version of what it holds
-     * @param base version on top of which the changes are made; -1 if they are all it
-     * holds
-     * @param changes epochs of the children held; 0 for those given up
+     * @param holder the requesting member
+     * @param replyTo the requesting node
+     * @param sequence the number of the request, greater than all previous ones
+     * @param term the term of the voter set in which the vote counts
+     * @param electorate that voter set, if the voter may not know it
+     * @param version the version of the sender's set of held children
+     * @param base the version on which the changes are based, or -1 if they list all held
+     * children
+     * @param changes the epochs of the held children, with 0 for released ones
      */
     record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet electorate,
             long version, long base, Map<ChildKey, Long> changes) implements VotingMessage {
@@ -42,15 +43,16 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * A vote on a {@link LeaseRequest}.
+     * The response to a {@link LeaseRequest}.
      *
-     * @param confirmed whether this is a vote; otherwise the voter knows another
-     * electorate, or not what the changes build on
-     * @param contested children which somebody else holds, with the epoch the voter knows
-     * @param stand what the voter knows of the electorate
-     * @param lease how long the voter keeps children for a holder that is silent, less
-     * what it adds for clocks: its own lease, which may be another one while settings are
-     * changed member by member
+     * @param confirmed whether the response counts as a vote; {@code false} if the voter
+     * has a different voter set or lacks the base version of the changes
+     * @param contested the children that another member holds, with the epoch that the
+     * voter knows
+     * @param stand the voter's status
+     * @param lease the voter's own lease duration, for which it reserves a silent
+     * holder's children (plus a margin for clock drift); may differ between members
+     * during a rolling change of the setting
      */
     record LeaseAnswer(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested, Stand stand,
             Duration lease) implements VotingMessage {
@@ -61,38 +63,44 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * Where a voter stands.
+     * The status that a voter includes in its responses.
      *
-     * @param term its electorate
-     * @param promised first term of the ballot below which it accepts none
-     * @param electorate its electorate in full, if it is later than the asker's
-     * @param knowledge what it knows of grants that were made before this electorate
+     * @param term the term of its voter set
+     * @param promised the first term of the ballot below which it rejects proposals
+     * @param electorate its voter set, if that is later than the requester's
+     * @param knowledge how much it knows of the grants made before this voter set
      */
     record Stand(Term term, Term promised, @Nullable VoterSet electorate, Knowledge knowledge) {
     }
 
-    /** What a voter knows of grants made before. */
+    /** How much a voter knows of earlier grants, in ascending order. */
     enum Knowledge {
 
-        /** Too little to vote: it was restarted, and has forgotten what it granted. */
+        /** The voter was restarted and has lost its grants, so it cannot vote yet. */
         NONE,
 
-        /** Too little to vote, but that it has granted nothing: it is new. */
+        /**
+         * The voter is new and cannot vote yet, but knows that it has granted nothing.
+         */
         NEW,
 
-        /** Those it voted for, perhaps not those of a voter that was let go since. */
+        /**
+         * The voter knows its own grants, but possibly not those of a voter that has
+         * since been removed.
+         */
         OWN,
 
-        /** Each one that a quorum agreed to. */
+        /** The voter knows every grant that a quorum has made. */
         ALL
 
     }
 
     /**
-     * Please keep these children for a member, and for nobody else.
+     * A request to reserve children exclusively for one member.
      *
-     * @param holder who is to have them: the asker, or the member it hands them to
-     * @param grants the epochs they are wanted under
+     * @param holder the member for which to reserve them: the requester, or the target of
+     * a handover
+     * @param grants the requested epoch for each child
      */
     record GrantRequest(MemberId asker, String replyTo, long sequence, Term term, @Nullable VoterSet electorate,
             MemberId holder, Map<ChildKey, Long> grants) implements VotingMessage {
@@ -102,7 +110,10 @@ public sealed interface VotingMessage extends Message {
         }
     }
 
-    /** A vote on a {@link GrantRequest}, for all children but those refused. */
+    /**
+     * The response to a {@link GrantRequest}. If confirmed, it is a vote for all children
+     * except the rejected ones.
+     */
     record GrantAnswer(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Refusal> refused,
             Stand stand) implements VotingMessage {
 
@@ -112,15 +123,19 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * Why a child was refused.
+     * Describes why a voter rejected the grant of a child.
      *
-     * @param epoch greatest epoch the voter has granted for it
-     * @param waitMillis how long its holder still has, 0 if nobody holds it
+     * @param epoch the highest epoch that the voter has granted for the child
+     * @param waitMillis the time until the current holder's reservation expires, or 0 if
+     * there is no holder
      */
     record Refusal(long epoch, long waitMillis) {
     }
 
-    /** Did not get enough votes in the request of this number, and will not use them. */
+    /**
+     * Withdraws grants that did not receive enough votes in the request with the given
+     * sequence number. The requester will not use them.
+     */
     record GrantWithdrawal(MemberId asker, long sequence, Map<ChildKey, Long> grants) implements VotingMessage {
 
         public GrantWithdrawal {
@@ -128,16 +143,17 @@ public sealed interface VotingMessage extends Message {
         }
     }
 
-    /** Please tell me your grants; I may not know all of them. */
+    /** A request for a voter's grants, from a voter that may not know all of them. */
     record TableRequest(MemberId reader, String replyTo, long number) implements VotingMessage {
     }
 
     /**
-     * Grants of a voter, in parts.
+     * One part of the response to a {@link TableRequest}.
      *
-     * @param stand what it knows of the electorate
-     * @param floor it votes for nothing under this epoch or an earlier one, 0 if it may:
-     * those who knew what was granted may have been lost
+     * @param stand the voter's status
+     * @param floor the epoch at or below which the voter grants and confirms nothing,
+     * because the voters that knew those grants may have been lost; 0 if there is no such
+     * limit
      */
     record TableAnswer(MemberId voter, long number, Stand stand, long floor, int part, int parts,
             List<Grant> grants) implements VotingMessage {
@@ -148,48 +164,53 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * Who holds a child, null if nobody does any more, and the greatest epoch granted.
+     * The holder of a child ({@code null} if it was released) and the highest epoch
+     * granted.
      */
     record Grant(ChildKey key, long epoch, @Nullable MemberId holder) {
     }
 
     /**
-     * Please promise to accept nothing older than this ballot.
+     * The Paxos prepare request: the receiver should promise to reject proposals older
+     * than this ballot.
      *
-     * @param latest electorate that is to be followed, as far as the sender knows; null
-     * if it knows of none
+     * @param latest the latest voter set that the sender knows and intends to succeed, or
+     * {@code null} if it knows none
      */
     record Prepare(String replyTo, Term ballot, @Nullable VoterSet latest) implements VotingMessage {
     }
 
     /**
-     * Answer to {@link Prepare}: a promise, unless one was given for a later ballot; and
-     * to a {@link Propose} that such a promise forbids.
+     * The response to a {@link Prepare}. The promise is given unless the voter has
+     * promised a later ballot. Also sent to reject a {@link Propose} that such a promise
+     * forbids.
      *
-     * @param remembers whether the voter remembers what it promised and agreed to before
+     * @param remembers whether the voter remembers what it previously promised and
+     * accepted
      */
     record Promise(MemberId voter, Term ballot, boolean given, Term promised, boolean remembers,
             @Nullable VoterSet electorate) implements VotingMessage {
     }
 
     /**
-     * Please accept this electorate.
+     * The Paxos accept request: the receiver should accept this voter set.
      *
-     * @param forced whether someone has said so by hand, against all promises
+     * @param forced whether the voter set is being reset, for example by an operator,
+     * which overrides all promises
      */
     record Propose(String replyTo, VoterSet electorate, boolean forced) implements VotingMessage {
     }
 
     /**
-     * The sender has no quorum although the cluster has enough nodes: others do not hear
-     * it. Please go on without it.
+     * A request to remove the sender from the cluster. The sender has no quorum although
+     * the cluster has enough nodes, because too few voters can reach it.
      *
-     * @param node where it is
+     * @param node the sender's node
      */
     record Unheard(MemberId member, String node) implements VotingMessage {
     }
 
-    /** The electorate was accepted. */
+    /** Acknowledges that the sender has accepted the voter set with the given term. */
     record Accepted(MemberId voter, Term term) implements VotingMessage {
     }
 

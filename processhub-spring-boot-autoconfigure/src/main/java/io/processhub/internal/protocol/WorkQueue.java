@@ -9,8 +9,9 @@ import java.util.SequencedSet;
 import io.processhub.ChildKey;
 
 /**
- * Children to look at again, each once. Events only put children here; what is to be done
- * follows from what is found.
+ * The children that need to be reconciled, without duplicates. Events only add children
+ * to this queue. The action to take is derived from the child's state when it is
+ * reconciled.
  */
 public final class WorkQueue {
 
@@ -28,7 +29,7 @@ public final class WorkQueue {
         this.keys.addAll(keys);
     }
 
-    /** Before all others, in this order. */
+    /** Put children at the front of the queue, in the given order. */
     public void first(List<ChildKey> keys) {
         keys.reversed().forEach(this.keys::addFirst);
     }
@@ -37,7 +38,7 @@ public final class WorkQueue {
         keys.forEach(this.keys::remove);
     }
 
-    /** Takes out the first ones. */
+    /** Remove and return up to {@code most} children from the front of the queue. */
     public List<ChildKey> take(int most) {
         List<ChildKey> taken = new ArrayList<>();
         while (taken.size() < most && !this.keys.isEmpty()) {

@@ -5,9 +5,9 @@ import java.time.Instant;
 
 /**
  * Tracks how long this member may vote without reaching the arbiter. Its vote, and every
- * lease that the vote confirms, must end before another member can have seen the ruling
- * unchanged for the ruling's timeout ({@link IdleRulingDetector}). Only this member's
- * clock is used, counted from when a request was sent.
+ * lease that the vote confirms, must expire before another member can have seen the
+ * arbiter record unchanged for the record's timeout (see {@link IdleRulingDetector}). All
+ * times are measured on this member's clock, from when a request was sent.
  */
 final class ArbiterLease {
 
@@ -24,13 +24,16 @@ final class ArbiterLease {
 
     private Instant end = Instant.MIN;
 
-    /** Number of the ruling that was read last. */
+    /** Number of the arbiter record that was read last. */
     private long lastRead = Long.MAX_VALUE;
 
-    /** End for rulings after {@link #lastRead}, which were written after that read. */
+    /**
+     * Expiry that applies to records after {@link #lastRead}, which must have been
+     * written after that read.
+     */
     private Instant endOfLater = Instant.MIN;
 
-    /** Highest ruling number for which this member has promised the short timeout. */
+    /** Highest record number for which this member has promised the short timeout. */
     private long shortUpTo;
 
     private Instant shortEnd = Instant.MIN;
@@ -45,7 +48,9 @@ final class ArbiterLease {
         return timeout.multipliedBy(USABLE_PERCENT).dividedBy(100);
     }
 
-    /** Return whether this member may vote under a ruling. */
+    /**
+     * Return whether this member may vote under the arbiter record with the given number.
+     */
     boolean isValid(long ruling, Instant now) {
         boolean normal = now.isBefore(this.end) || (ruling > this.lastRead && now.isBefore(this.endOfLater));
         return normal && (!isShort(ruling) || isWithinShortTimeout(now));
@@ -55,21 +60,25 @@ final class ArbiterLease {
         return now.isBefore(this.shortEnd);
     }
 
-    /** Return whether the short timeout binds this member under a ruling. */
+    /**
+     * Return whether this member must apply the short timeout under the arbiter record
+     * with the given number.
+     */
     boolean isShort(long ruling) {
         return ruling <= this.shortUpTo;
     }
 
-    /** Return the lowest ruling number to which only the outage time applies. */
+    /** Return the lowest record number to which only the outage time applies. */
     long firstNormalRuling() {
         return this.shortUpTo + 1;
     }
 
     /**
-     * Promise the short timeout for all rulings up to a number, before the request that
-     * announces it is sent. The promise cannot be withdrawn, because a request that has
-     * timed out may still be executed. It ends with the first ruling above that number.
-     * @param current the ruling under which this member votes
+     * Promise the short timeout for all arbiter records up to the given number. Must be
+     * called before the request that announces the promise is sent. The promise cannot be
+     * withdrawn, because a request that has timed out may still be executed. It ends with
+     * the first record above that number.
+     * @param current the number of the record under which this member votes
      * @return the timeout to announce
      */
     Duration shorten(long current, long upTo, Instant now) {
@@ -87,9 +96,10 @@ final class ArbiterLease {
     }
 
     /**
-     * Record that the arbiter has returned a ruling. That says nothing about the age of
-     * this ruling, but every later one is younger than the request.
-     * @param current the latest ruling that this member knows
+     * Register a read of the arbiter record. The read reveals nothing about the age of
+     * that record, but every later record must have been written after the request was
+     * sent.
+     * @param current the number of the latest record that this member knows
      */
     void read(long ruling, long current, Instant sentAt) {
         if (current > this.lastRead && this.endOfLater.isAfter(this.end)) {

@@ -9,10 +9,11 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Voting where an arbiter outside the cluster says who votes. All who do are a quorum, so
- * each of them knows of every grant. This member may vote when it has read them from one
- * of the others; or, if it is the only one, when every lease is over that was confirmed
- * before. It stops when the arbiter may have given its place away.
+ * {@link Voting} in which an arbiter outside the cluster decides the voter set. A quorum
+ * consists of all voters, so each voter knows every grant. This member may vote once it
+ * has read the grants from another voter or, if it is the only voter, once all previously
+ * confirmed leases have expired. It stops voting before the arbiter can allow another
+ * member to replace it.
  */
 final class ArbiterVoting extends Voting {
 
@@ -26,14 +27,18 @@ final class ArbiterVoting extends Voting {
 
     private final GrantReading reading;
 
-    /** Term in which this member was let in when it knew what was granted. */
+    /**
+     * This member's admission term once it has read the grants, otherwise {@link
+     * Term#NONE}.
+     */
     private Term established = Term.NONE;
 
     private Instant letInAt = Instant.MAX;
 
     /**
-     * What a member knows that has just come: nothing.
-     * @param raised called when grants made before count no more
+     * Create an instance that does not know a voter set yet.
+     * @param raised called when the epoch floor is raised, which invalidates earlier
+     * grants
      */
     ArbiterVoting(LocalMember member, LeaseTimes times, GrantTable table, ArbiterLease arbiterLease, Runnable raised) {
         super(member, true);
@@ -44,7 +49,10 @@ final class ArbiterVoting extends Voting {
         this.reading = new GrantReading(member, table, this::term);
     }
 
-    /** Whether this member votes, if the arbiter has been heard lately. */
+    /**
+     * Return whether this member is a voter and has read the grants. To vote, it also
+     * needs a valid {@link ArbiterLease}.
+     */
     boolean isEstablished() {
         VoterSet present = electorate();
         return present != null && this.established.equals(present.admission(member().self()));
@@ -105,7 +113,9 @@ final class ArbiterVoting extends Voting {
         }
     }
 
-    /** Nothing can have been granted before. */
+    /**
+     * Return whether this is the first voter set, so that no earlier grants can exist.
+     */
     private boolean isFirst(VoterSet present) {
         return present.floor() == 0 && present.term().equals(present.admission(member().self()));
     }
@@ -123,7 +133,7 @@ final class ArbiterVoting extends Voting {
     private void establish(VoterSet present) {
         Term admitted = present.admission(member().self());
         this.established = (admitted == null) ? Term.NONE : admitted;
-        member().note("this member votes from now on");
+        member().note("This member is now an active voter.");
     }
 
 }

@@ -21,24 +21,28 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has an arbiter outside the cluster say who votes. A ruling is replaced by one
- * compare-and-set, so of two sides that strike each other off one succeeds, and the other
- * has no quorum any more. While all who vote see each other the arbiter is only asked now
- * and then, and may be away.
+ * Maintains the voter set through an arbiter outside the cluster. The {@link
+ * ArbiterRecord} is replaced by a single compare-and-set, so if two sides of a partition
+ * try to evict each other, one succeeds and the other loses its quorum. While all voters
+ * can reach each other, the arbiter is contacted only occasionally and may be temporarily
+ * unavailable.
  */
 final class Arbitration implements VoterSetManager {
 
-    /** How often voters confirm the ruling within the outage time. */
+    /** Number of times that voters confirm the record within the outage time. */
     private static final int CONFIRMATIONS = 10;
 
-    /** Members that start together, or were cut off for a moment, meet before that. */
+    /**
+     * Delay before warning about unreachable voters. Members that start together, or that
+     * were briefly disconnected, find each other within this time.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * More epochs than a child is granted between two takeovers: one second's worth, see
-     * {@link LocalMember#freshEpoch()}.
+     * Exceeds the number of epochs that a child can be granted between two replacements
+     * of all voters. Corresponds to one second (see {@link LocalMember#freshEpoch()}).
      */
     private static final long EPOCH_GAP = 1 << 20;
 
@@ -62,16 +66,16 @@ final class Arbitration implements VoterSetManager {
 
     private final IdleRulingDetector idle;
 
-    /** The request in flight; null if there is none. */
+    /** The request in flight, or {@code null} if there is none. */
     private @Nullable Request pending;
 
     /** When this member sent the last confirmation that was executed. */
     private @Nullable Instant confirmedAt;
 
-    /** Pause after the last request; zero if it succeeded. */
+    /** Delay after the last request, or zero if it succeeded. */
     private Duration backoff = Duration.ZERO;
 
-    /** When the arbiter was asked for what it has answered last. */
+    /** When this member sent the last request to which the arbiter responded. */
     private @Nullable Instant answeredAt;
 
     private @Nullable ArbiterRecord ruling;
@@ -87,9 +91,10 @@ final class Arbitration implements VoterSetManager {
     private volatile @Nullable String trouble;
 
     /**
-     * Arbitration that has not begun.
-     * @param outage how long members that see each other go on without the arbiter
-     * @param highestEpoch no epoch is known to have been granted that is greater
+     * Create an instance that has not contacted the arbiter yet.
+     * @param outage how long connected voters continue without the arbiter
+     * @param highestEpoch supplies an upper bound of the epochs known to have been
+     * granted
      */
     Arbitration(LocalMember member, LeaseTimes times, Duration outage, ArbiterVoting voting, ArbiterLease arbiterLease,
             Lease lease, GrantTable table, LongSupplier highestEpoch) {
@@ -109,14 +114,17 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Why the arbiter cannot be asked, as a clause; null if it can. May be asked from any
-     * thread.
+     * Return a clause that describes why the arbiter is unreachable, or {@code null} if
+     * it is reachable. May be called from any thread.
      */
     @Nullable String trouble() {
         return this.trouble;
     }
 
-    /** Whether a voter is lost; it is struck off as soon as the others have answered. */
+    /**
+     * Return whether a voter is down or silent. Such a voter is evicted as soon as the
+     * other voters have responded.
+     */
     boolean hasLostVoter() {
         return this.voting.isEstablished() && this.attendance.hasLostVoter();
     }
@@ -157,13 +165,14 @@ final class Arbitration implements VoterSetManager {
         }
         long current = present.term().ballot();
         boolean isShort = this.arbiterLease.isShort(current);
-        // a member that returns cannot continue alone until it has read the grants
+        // A returning member cannot continue alone until it has read the grants.
         boolean wantsShort = voters.containsKey(this.member.self())
                 && this.evicted.isAnyExpected(isShort ? withConfirmedVote(voters) : voters.keySet());
-        // If the database is down, a promise could not be ended, and a brief pause of one
-        // member would stop all children for the rest of the outage.
+        // Promise the short timeout only if the arbiter has responded recently. While the
+        // database is down a promise cannot be ended, and a brief pause of one member
+        // would stop all children for the rest of the outage.
         boolean promise = wantsShort && (isShort || !isOver(this.answeredAt, this.times.duration()));
-        // an arbiter that has lost its last ruling is told of it
+        // Also rewrite the record if the arbiter has lost the latest one.
         if (number < current || !voters.equals(LiveVoterSelector.voters(present)) || (isShort && !wantsShort)) {
             ask(new Effect.AskArbiter(number, VoterSet.ruled(next.ballot(), voters, present.floor()),
                     promise ? shorten(current, next.ballot()) : Duration.ZERO));
@@ -187,8 +196,9 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return whether to confirm the ruling. A member without a lease may have missed a
-     * ruling, and one that may soon evict a voter needs to know that the arbiter is up.
+     * Return whether to confirm the record now. Confirmations are more frequent for a
+     * member without a lease, which may have missed a new record, and for a member that
+     * may soon evict a voter, which needs to know that the arbiter is up.
      */
     private boolean isDue(boolean isShort) {
         if (isShort || this.attendance.hasOverdueVoter()) {
@@ -200,11 +210,16 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Whoever does not vote is let in by those who do. If none of them answers, they may
-     * go on elsewhere, and nobody takes their place before that is out of the question:
-     * all have left, or one does not vote, without whom the others cannot act, as it is
-     * surely dead or is this one, or the arbiter has not heard of them for longer than
-     * they go on without it.
+     * Act as a member that is not a voter. Normally the voters add such a member. If none
+     * of them responds, they may still be active on another side of a partition, so this
+     * member replaces them only when that is impossible:
+     * <ul>
+     * <li>All voters have left.</li>
+     * <li>One voter, without which the others have no quorum, is known not to vote,
+     * because it is certainly down or is this member.</li>
+     * <li>The record has not been confirmed for longer than the voters continue without
+     * the arbiter.</li>
+     * </ul>
      */
     private void standOutside() {
         ArbiterRecord last = this.ruling;
@@ -232,21 +247,29 @@ final class Arbitration implements VoterSetManager {
     private void explain(VoterSet electorate) {
         if (!this.explained && isOver(this.outsideSince, PATIENCE)) {
             this.explained = true;
-            this.member.warn("the arbiter has a list of members of this hub, and none of them answers here: "
-                    + LiveVoterSelector.voters(electorate).keySet()
-                    + ". If they run, see why they cannot be reached, or whether they are another cluster that shares the database; children run here when the arbiter has not heard of them for "
-                    + this.outage.toSeconds() + " s, or after resetClusterSize");
+            this.member.warn("None of the voters in the arbiter's record for this hub is reachable: "
+            + LiveVoterSelector.voters(electorate).keySet()
+            + ". If they are running, check the network and whether another cluster shares the database."
+            + " Children will start on this member once those voters have not contacted the arbiter for "
+            + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
+            + " or after resetClusterSize is called.");
         }
     }
 
-    /** The eldest of those who are here asks first. */
+    /**
+     * Return whether it is this member's turn to act. Members wait one lease for each
+     * older member, so that the oldest acts first.
+     */
     private boolean isTurn() {
         List<MemberId> staying = this.member.directory().staying().stream().map(Member::id).toList();
         return isOver(this.outsideSince,
                 this.times.duration().multipliedBy(Math.max(0, staying.indexOf(this.member.self()))));
     }
 
-    /** Whether one of the voters has answered lately, or has had no time to do so. */
+    /**
+     * Return whether a voter has responded recently, or the voters have not had enough
+     * time to respond.
+     */
     private boolean isAnswered(VoterSet electorate) {
         Duration patience = this.times.duration().multipliedBy(2);
         boolean met = this.member.directory().isAcquainted()
@@ -259,8 +282,10 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Whether this member is where a voter was, and none has been heard of since it came.
-     * Others are no proof: who is cut off may still see one that has been succeeded.
+     * Return whether a voter is certainly down: this member runs at its address on the
+     * same machine, and the record has not changed since this member first read it. Only
+     * this member counts as proof, because a disconnected member may still see another
+     * member that has since been replaced.
      */
     private boolean hasDeadVoter(ArbiterRecord last) {
         return !this.idle.hasChanged() && this.attendance.hasPredecessor(last.electorate());
@@ -277,8 +302,9 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * The clock keeps two sides from using the same one after an arbiter has forgotten
-     * its last ruling: the earlier one would not notice that it was replaced.
+     * Return the number for the next record. It is based on the clock so that two sides
+     * do not use the same number after the arbiter has lost its last record. Otherwise,
+     * the earlier side would not notice that it had been replaced.
      */
     private long numberAfter(long number) {
         long least = Math.max(this.member.freshEpoch(), this.arbiterLease.firstNormalRuling());
@@ -286,13 +312,16 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Those who knew which epochs were granted may all be gone; 0 if none can have been.
+     * Return the epoch floor for a voter set that replaces all voters, or 0 if no epoch
+     * can have been granted. A floor is needed because every member that knew the granted
+     * epochs may be down.
      */
     private long floor(@Nullable ArbiterRecord last) {
         if (last == null) {
             return (this.voting.electorate() == null) ? 0 : this.member.freshEpoch();
         }
-        // the last floor is ahead of both clocks if the arbiter's has stepped back since
+        // The previous floor is ahead of both clocks if the arbiter's clock has since
+        // stepped back.
         return Math.max(this.highestEpoch.getAsLong(),
                 Math.max(last.electorate().floor() + EPOCH_GAP, LocalMember.epochAt(last.at())));
     }
@@ -329,7 +358,7 @@ final class Arbitration implements VoterSetManager {
         return since == null || !this.member.now().isBefore(since.plus(patience));
     }
 
-    /** The arbiter has answered, or has not. */
+    /** Handle the arbiter's response, or the failure of the request. */
     void receive(CoordinatorInput.Ruled answer) {
         Request request = this.pending;
         this.pending = null;
@@ -345,7 +374,7 @@ final class Arbitration implements VoterSetManager {
     private void answered(@Nullable ArbiterRecord last, Request request) {
         if (this.trouble != null) {
             this.trouble = null;
-            this.member.note("the arbiter answers again");
+            this.member.note("The arbiter is reachable again.");
         }
         Effect.AskArbiter question = request.question();
         boolean voted = this.voting.mayVote();
@@ -364,7 +393,8 @@ final class Arbitration implements VoterSetManager {
             this.arbiterLease.confirmed(request.sentAt());
         }
         if (same && !confirmed) {
-            // the write had no effect, and the same request would follow at once
+            // The write had no effect. Without a delay, the same request would be
+            // repeated immediately.
             backOff();
         }
         else {
@@ -379,13 +409,14 @@ final class Arbitration implements VoterSetManager {
         backOff();
         if (this.trouble == null && this.voting.isEstablished()
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
-            this.member.warn("The arbiter does not respond (" + failure
-                    + "). An evicted member may take over, so children stop here within three times"
-                    + " processhub.lease-duration and restart when the arbiter responds again.");
+            this.member.warn("The arbiter is unreachable (" + failure
+            + "). An evicted member may take over, so children on this member will stop within three times"
+            + " processhub.lease-duration and restart when the arbiter is reachable again.");
         }
         else if (this.trouble == null) {
-            this.member.warn("the arbiter does not answer (" + failure + "): members that see each other go on for "
-                    + this.outage.toSeconds() + " s, and nobody takes over from a member that is lost meanwhile");
+            this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "
+            + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage)."
+            + " If a member fails in the meantime, its children cannot be taken over.");
         }
         this.trouble = failure;
     }
@@ -409,15 +440,16 @@ final class Arbitration implements VoterSetManager {
         }
     }
 
-    /** Those who are not here are gone for good, however many there were. */
+    /** Treat all absent members as permanently lost. The given number is ignored. */
     @Override
     public void resize(int members) {
         this.forced = true;
     }
 
     /**
-     * What to ask when this member has ended and nothing runs here any more: nobody
-     * votes, unless others stay, who strike this one off.
+     * Return the request to send to the arbiter after this member has stopped all its
+     * children. The request empties the voter set. There is no request if other members
+     * remain, because they remove this member.
      */
     List<Effect> farewell() {
         ArbiterRecord last = this.ruling;

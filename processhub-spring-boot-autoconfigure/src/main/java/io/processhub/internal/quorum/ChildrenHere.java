@@ -2,13 +2,16 @@ package io.processhub.internal.quorum;
 
 import io.processhub.ChildKey;
 
-/** What {@link Grants} asks about the children of this member. */
+/** Gives {@link Grants} access to the children of this member. */
 public interface ChildrenHere {
 
-    /** Whether a child needs its grant: it is here under it, or is about to be. */
+    /**
+     * Return whether a child needs its grant, because it is on this member under that
+     * grant or is about to be.
+     */
     boolean needs(ChildKey key);
 
-    /** Takes note that voters may keep a child for another member from now on. */
+    /** Record that the voters may reserve a child for another member from now on. */
     void offered(ChildKey key);
 
 }

@@ -12,12 +12,15 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 
 /**
- * Tracks former voters that may only be paused or cut off, and so could continue if the
- * remaining voters died. A wrong guess costs availability, never safety.
+ * Tracks former voters that may only be paused or disconnected, and so could continue if
+ * the remaining voters died. A wrong guess costs availability, never safety.
  */
 final class EvictedMembers {
 
-    /** Leases for which several remaining voters expect an evicted member back. */
+    /**
+     * Number of leases for which an evicted member is expected back if several voters
+     * remain.
+     */
     private static final int EXPECTED_LEASES = 10;
 
     private final LocalMember member;
@@ -36,11 +39,12 @@ final class EvictedMembers {
         this.outage = outage;
     }
 
-    /** Record the current voters; to be called periodically. */
+    /** Record the current voters. Must be called periodically. */
     void update(Collection<MemberId> voters) {
         Instant now = this.member.now();
         MembershipView directory = this.member.directory();
-        // the previous voters too, so that an eviction counts from when it is noticed
+        // Include the previous voters, so that an eviction counts from when it is
+        // noticed.
         this.previousVoters.forEach((voter) -> this.lastVoted.put(voter, now));
         voters.forEach((voter) -> this.lastVoted.put(voter, now));
         this.previousVoters = List.copyOf(voters);
@@ -50,8 +54,9 @@ final class EvictedMembers {
     }
 
     /**
-     * Return whether a member outside these voters is expected back. A single voter
-     * expects it for longer, because one more failure would stop all children.
+     * Return whether a former voter that is not among the given voters is expected back.
+     * A single voter expects it for longer, because one more failure would stop all
+     * children.
      */
     boolean isAnyExpected(Collection<MemberId> voters) {
         Duration window = (voters.size() == 1) ? this.outage : this.times.duration().multipliedBy(EXPECTED_LEASES);
@@ -62,7 +67,10 @@ final class EvictedMembers {
                     && !hasCrashed(former.getKey(), former.getValue()));
     }
 
-    /** The cluster removes a member sooner than a silent one if its connections close. */
+    /**
+     * Return whether a former voter has probably crashed. The cluster removes a member
+     * whose connections close much sooner than a member that is merely silent.
+     */
     private boolean hasCrashed(MemberId former, Instant evictedAt) {
         MembershipView directory = this.member.directory();
         return !directory.isHere(former)

@@ -6,8 +6,10 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grant of a child. It is firm once its holder has said that a quorum granted it.
- * {@code before} is what it replaced, to come back if it is withdrawn.
+ * A voter's record of the grant of one child. An entry is tentative until its holder
+ * reports that a quorum has granted the child, which makes it {@link #firm}. A tentative
+ * entry links to the entry that it replaced ({@link #before}), which is restored if the
+ * request is withdrawn.
  */
 final class GrantEntry {
 
@@ -17,7 +19,10 @@ final class GrantEntry {
 
     Instant since;
 
-    /** Number of its holder's request for it; 0 if somebody else asked. */
+    /**
+     * Sequence number of the holder's request for this grant, or 0 if another member
+     * requested it.
+     */
     long asked;
 
     @Nullable GrantEntry before;
@@ -38,8 +43,9 @@ final class GrantEntry {
     }
 
     /**
-     * What its holder has said it holds: this one, or one before it while this one is
-     * only asked for.
+     * Return the entry that the holder has confirmed: this entry or, while this one is
+     * tentative, an earlier entry of the same holder. Return {@code null} if there is
+     * none.
      */
     @Nullable GrantEntry held() {
         GrantEntry entry = this;
@@ -50,8 +56,9 @@ final class GrantEntry {
     }
 
     /**
-     * Whether a member says so. One that was only asked for may be what a request has
-     * left that came when all was over.
+     * Return whether a member has confirmed that it holds the child. A tentative entry
+     * does not count, because it may be left over from a delayed request that is no
+     * longer relevant.
      */
     boolean isHeld() {
         GrantEntry entry = this;
@@ -65,7 +72,10 @@ final class GrantEntry {
         return (this.before != null && this.before.isOf(this.holder) && !this.before.free) ? this.before : null;
     }
 
-    /** The entry under this epoch, among those of the same holder. */
+    /**
+     * Return the entry with the given epoch among the entries of the same holder, or
+     * {@code null}.
+     */
     @Nullable GrantEntry under(long epoch) {
         GrantEntry entry = this;
         while (entry != null && entry.epoch != epoch) {
@@ -75,8 +85,8 @@ final class GrantEntry {
     }
 
     /**
-     * A member gives it up, also where it would come back when a later grant is
-     * withdrawn.
+     * Release a member's grant, including in the entries that would be restored if a
+     * later grant were withdrawn.
      */
     void free(MemberId member) {
         for (GrantEntry entry = this; entry != null; entry = entry.before) {
@@ -84,13 +94,15 @@ final class GrantEntry {
         }
     }
 
-    /** Its holder says that a quorum granted it: nothing before it comes back. */
+    /**
+     * Mark this entry as granted by a quorum, and discard the entries that it replaced.
+     */
     void confirm() {
         this.firm = true;
         this.before = null;
     }
 
-    /** Puts an earlier one where it would come back. */
+    /** Insert an earlier entry into the chain of replaced entries, in epoch order. */
     void insert(GrantEntry earlier) {
         GrantEntry later = this;
         while (later.before != null && later.before.epoch >= earlier.epoch) {
@@ -102,7 +114,10 @@ final class GrantEntry {
         }
     }
 
-    /** Whether a member may go on under an epoch that nobody holds any more. */
+    /**
+     * Return whether the epoch is acceptable for a member: it must be greater than this
+     * entry's epoch, or equal to it if the member is this entry's holder.
+     */
     boolean allows(MemberId member, long epoch) {
         return epoch > this.epoch || epoch == this.epoch && isOf(member);
     }

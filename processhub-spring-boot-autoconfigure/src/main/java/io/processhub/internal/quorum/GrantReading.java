@@ -16,8 +16,8 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.protocol.VotingMessage.Knowledge;
 
 /**
- * Reads the grants of the other voters: all of them anew whenever what they knew before
- * may not be enough.
+ * Reads the grants of the other voters into this member's {@link GrantTable}. All voters
+ * are read again whenever their earlier responses may no longer be sufficient.
  */
 final class GrantReading {
 
@@ -31,12 +31,12 @@ final class GrantReading {
 
     private final Map<MemberId, Set<Integer>> partsRead = new HashMap<>();
 
-    /** Addresses of those that have answered, and what they knew then. */
+    /** The knowledge that each voter reported in its response, by address. */
     private final Map<String, Knowledge> sources = new HashMap<>();
 
     /**
-     * Reads nothing yet.
-     * @param term of the electorate that this member knows
+     * Create an instance that has not started reading.
+     * @param term supplies the term of this member's current voter set
      */
     GrantReading(LocalMember member, GrantTable table, Supplier<Term> term) {
         this.member = member;
@@ -44,14 +44,17 @@ final class GrantReading {
         this.table = table;
     }
 
-    /** Forgets who was read; what they granted stays known. */
+    /** Start over with all voters. Grants that have already been read are retained. */
     void restart() {
         this.number = this.member.nextSequence();
         this.partsRead.clear();
         this.sources.clear();
     }
 
-    /** Asks those voters that are here and have not answered, or did not know enough. */
+    /**
+     * Request the grants of the connected voters that have not responded, or whose
+     * knowledge was incomplete.
+     */
     void ask(Predicate<MemberId> isVoter) {
         MemberId self = this.member.self();
         for (Member voter : this.member.directory().members()) {
@@ -64,8 +67,9 @@ final class GrantReading {
     }
 
     /**
-     * Takes in what a voter has granted. Whoever still votes in an earlier electorate may
-     * yet grant more there, and is read again. False if it answers an earlier question.
+     * Merge a voter's grants into the table. A voter that is still in an earlier voter
+     * set may grant more under that set, so it does not count as read.
+     * @return {@code false} if the response belongs to an earlier request
      */
     boolean receive(VotingMessage.TableAnswer answer) {
         if (answer.number() != this.number) {
@@ -81,12 +85,18 @@ final class GrantReading {
         return true;
     }
 
-    /** How many know all that they granted themselves, this member included. */
+    /**
+     * Return the number of voters, including this member, that know all of their own
+     * grants.
+     */
     int countMine(VoterSet electorate) {
         return count(electorate, Knowledge.OWN) + 1;
     }
 
-    /** How many voters of an electorate have answered that knew at least so much. */
+    /**
+     * Return the number of voters in the given set that have responded with at least the
+     * given knowledge.
+     */
     int count(VoterSet electorate, Knowledge least) {
         return (int) electorate.voters()
             .keySet()
@@ -96,7 +106,7 @@ final class GrantReading {
             .count();
     }
 
-    /** Whether one has answered that knew of everything that was granted. */
+    /** Return whether a voter that knows every grant has responded. */
     boolean hasReadAll(VoterSet electorate) {
         return count(electorate, Knowledge.ALL) > 0;
     }
@@ -106,10 +116,10 @@ final class GrantReading {
     }
 
     /**
-     * Whether so many have answered that knew at least so much, that one of them took
-     * part in whatever was agreed to. For a newcomer these are most voters, itself
-     * included; else whoever granted a child together with a predecessor at this address
-     * has to be among them.
+     * Return whether enough voters have responded with at least the given knowledge that
+     * one of them took part in every past decision. A newly added voter needs a majority,
+     * counting itself. A restarted voter needs enough voters to include one of those that
+     * granted a child together with its predecessor at this address.
      */
     boolean hasRead(VoterSet electorate, VotingMessage.Knowledge least) {
         int needed = electorate.hasLetIn(this.member.self()) ? electorate.majority() - 1 : electorate.blocking();
@@ -117,9 +127,10 @@ final class GrantReading {
     }
 
     /**
-     * Whether no later electorate can have been agreed to that nobody here has heard of:
-     * all voters are here, or so many of them remember what they agreed to that the
-     * others, those that were started again included, are not most of them.
+     * Return whether it is impossible that a later voter set was chosen without any
+     * connected member knowing. That is the case if all voters are present, or if so many
+     * of them remember what they accepted that the rest, including restarted voters, are
+     * not a majority.
      */
     boolean isRestHarmless(VoterSet electorate) {
         int answered = count(electorate, VotingMessage.Knowledge.NONE)

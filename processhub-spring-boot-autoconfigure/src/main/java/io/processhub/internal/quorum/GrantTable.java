@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
-import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one voter has granted: for each child its holder, or its last one, and the epoch.
- * A holder is heard of by its lease requests; one that has been silent for longer than
- * {@link LeaseSettings#patience()} may lose its children to others, never before.
+ * The grants of one voter: for each child, its current or last holder and the epoch. A
+ * holder proves that it is alive by sending lease requests. Its children may be granted
+ * to other members once it has been silent for longer than {@link LeaseTimes#patience()},
+ * but never earlier.
  */
 public final class GrantTable {
 
@@ -35,7 +35,7 @@ public final class GrantTable {
         this.patience = patience;
     }
 
-    /** What is known of a member that holds children, or asks for them. */
+    /** The state of a member that holds or requests children. */
     private static final class Holder {
 
         private long sequence;
@@ -46,7 +46,10 @@ public final class GrantTable {
 
         private Instant heard = Instant.MIN;
 
-        /** Children it says it holds, while somebody else has them here. */
+        /**
+         * Children that this member reports as its own, but that this voter reserves for
+         * another member.
+         */
         private final Map<ChildKey, Long> contested = new LinkedHashMap<>();
 
     }
@@ -55,7 +58,10 @@ public final class GrantTable {
         return this.holders.computeIfAbsent(id, (unknown) -> new Holder());
     }
 
-    /** Keeps children for a member, as far as they are free; answers the others. */
+    /**
+     * Reserve the requested children that are available, and return the rejections for
+     * the others.
+     */
     Map<ChildKey, VotingMessage.Refusal> grant(VotingMessage.GrantRequest request, Instant now) {
         Map<ChildKey, VotingMessage.Refusal> refused = new LinkedHashMap<>();
         if (request.sequence() > holder(request.asker()).withdrawn) {
@@ -105,7 +111,10 @@ public final class GrantTable {
         }
     }
 
-    /** How long the holder of an entry still has; 0 if others may have the child. */
+    /**
+     * Return the time until the holder's reservation expires, or 0 if the child may be
+     * granted to another member.
+     */
     private long millisLeft(@Nullable GrantEntry entry, Instant now) {
         if (entry == null || entry.free) {
             return 0;
@@ -116,7 +125,8 @@ public final class GrantTable {
     }
 
     /**
-     * Undoes grants that were not used and never will be; not those of a later request.
+     * Undo tentative grants that the requester has not used and never will. Grants made
+     * for a later request are not affected.
      */
     void withdraw(VotingMessage.GrantWithdrawal withdrawal) {
         Holder asker = holder(withdrawal.asker());
@@ -137,8 +147,9 @@ public final class GrantTable {
     }
 
     /**
-     * Takes note of what a member holds; answers the children that somebody else has, or
-     * null if the request builds on what is not known here, or is an old one.
+     * Renew a member's reservations and record the children that it holds.
+     * @return the children that are reserved for another member, or {@code null} if the
+     * request is based on a version that this voter does not have
      */
     @Nullable Map<ChildKey, Long> renew(VotingMessage.LeaseRequest request, Instant now) {
         Holder holder = holder(request.holder());
@@ -164,24 +175,30 @@ public final class GrantTable {
         return (entry == null) ? 0 : entry.epoch;
     }
 
-    /** Return the member for which this voter reserves a child, or null. */
+    /** Return the member for which this voter reserves a child, or {@code null}. */
     public @Nullable MemberId holderOf(ChildKey key) {
         GrantEntry entry = this.entries.get(key);
         return (entry == null || entry.free) ? null : entry.holder;
     }
 
-    /** When a member has asked for its lease last. */
+    /** Return when this voter last renewed a member's lease. */
     Instant heard(MemberId member) {
         Holder holder = this.holders.get(member);
         return (holder == null) ? Instant.MIN : holder.heard;
     }
 
-    /** Whether a later request of this member has been heard already. */
+    /**
+     * Return whether this request, or a later one from the same member, has already been
+     * processed.
+     */
     boolean isOld(VotingMessage.LeaseRequest request) {
         return request.sequence() <= holder(request.holder()).sequence;
     }
 
-    /** Whether nothing contests that a member holds a child, or does not any more. */
+    /**
+     * Record that a member holds a child or, if the epoch is 0, has released it.
+     * @return {@code false} if this voter contests that the member holds the child
+     */
     private boolean register(MemberId holder, ChildKey key, long epoch, Instant now) {
         GrantEntry entry = this.entries.get(key);
         GrantEntry own = (entry != null && !entry.free && entry.isOf(holder)) ? entry : null;
@@ -199,8 +216,8 @@ public final class GrantTable {
             named.confirm();
             return true;
         }
-        // its holder knows of a quorum that granted it, so whoever had it before has lost
-        // it
+        // The holder has seen a quorum grant this epoch, so any previous holder has lost
+        // the child.
         if (entry == null || entry.free && entry.allows(holder, epoch) || epoch > entry.epoch) {
             GrantEntry firm = new GrantEntry(holder, epoch, now, null);
             firm.firm = true;
@@ -216,7 +233,8 @@ public final class GrantTable {
             if (request.changes().containsKey(key)) {
                 return;
             }
-            // A pending request stays, but not the confirmed grant that it would replace.
+            // Retain a tentative grant, but release the confirmed grant that it would
+            // replace.
             GrantEntry released = asked ? entry.held() : entry;
             if (released != null) {
                 released.free(request.holder());
@@ -224,36 +242,39 @@ public final class GrantTable {
         });
     }
 
-    /** A member will never act again: what it held is free. */
+    /** Release all grants of a member that is permanently down. */
     void gone(MemberId member) {
         this.entries.values().forEach((entry) -> entry.free(member));
         this.holders.remove(member);
     }
 
     /**
-     * Confirms and grants nothing under this epoch or an earlier one: what was granted up
-     * to now is not known for certain.
+     * Raise the epoch floor, so that nothing is confirmed or granted at or below the
+     * given epoch. Used when earlier grants are not known for certain.
      */
     void forgetUpTo(long epoch) {
         this.floor = Math.max(this.floor, epoch);
     }
 
-    /** Nothing is confirmed or granted under this epoch or an earlier one. */
+    /** Return the epoch at or below which nothing is confirmed or granted. */
     long floor() {
         return this.floor;
     }
 
-    /** Greatest epoch granted for any child; 0 if none was. */
+    /** Return the highest epoch granted for any child, or 0 if there is none. */
     public long highestEpoch() {
         return this.entries.values().stream().mapToLong((entry) -> entry.epoch).max().orElse(0);
     }
 
-    /** Members that hold children, or have asked for some. */
+    /** Return the members that hold or have requested children. */
     List<MemberId> holders() {
         return List.copyOf(this.holders.keySet());
     }
 
-    /** Everything granted, and what would come back, for a voter that is new. */
+    /**
+     * Return all grants for a new voter to read, including those that a withdrawal would
+     * restore.
+     */
     List<VotingMessage.Grant> all() {
         List<VotingMessage.Grant> all = new ArrayList<>(this.entries.size());
         this.entries.forEach((key, top) -> {
@@ -265,7 +286,8 @@ public final class GrantTable {
     }
 
     /**
-     * Takes in what another voter has granted, as if its holders had been heard just now.
+     * Merge another voter's grants, treating their holders as if they had just renewed
+     * their leases.
      */
     void learn(List<VotingMessage.Grant> grants, Instant now) {
         for (VotingMessage.Grant grant : grants) {
@@ -286,8 +308,9 @@ public final class GrantTable {
     }
 
     /**
-     * Forgets children that nobody holds, granted before a time, and not known any more,
-     * and members that have not been heard since.
+     * Purge the entries that have no holder, were granted before the given time, and
+     * belong to children that are no longer known. Also purge members that have no
+     * entries and have been silent since that time.
      */
     public void forget(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()

@@ -21,12 +21,15 @@ import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * Asks a quorum to keep children for this member, or for one it hands them to, and for
- * nobody else.
+ * Requests grants from the voters. A grant reserves a child exclusively for this member,
+ * or for the member to which this member hands the child over.
  */
 public final class Grants {
 
-    /** More than a request and its answers take. */
+    /**
+     * Offset between the retries of competing members. Longer than a request's round
+     * trip.
+     */
     private static final Duration TURN = Duration.ofMillis(50);
 
     private final LocalMember member;
@@ -49,12 +52,12 @@ public final class Grants {
 
     private final Map<ChildKey, Instant> notBefore = new HashMap<>();
 
-    /** Epochs that others were granted, of children that were refused. */
+    /** For rejected children, the highest epoch that the voters reported. */
     private final Map<ChildKey, Long> floors = new HashMap<>();
 
     private final Map<ChildKey, Handed> handed = new HashMap<>();
 
-    /** Children that someone has looked for in this round of decisions. */
+    /** Children whose grants were looked up in the current loop iteration. */
     private final Set<ChildKey> used = new HashSet<>();
 
     Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, ChildrenHere children) {
@@ -68,7 +71,7 @@ public final class Grants {
     private record Handed(MemberId to, long epoch, Instant at) {
     }
 
-    /** One request to all voters. */
+    /** A grant request that was sent to all voters, and the votes received so far. */
     private static final class Ask {
 
         private final Instant sentAt;
@@ -95,9 +98,9 @@ public final class Grants {
     }
 
     /**
-     * Epoch under which this member may claim a child, greater than {@code above}; 0 if
-     * it has yet to be granted, which then is asked for. Where no quorum is needed, it is
-     * {@code preferred}.
+     * Return an epoch greater than {@code above} under which this member may claim a
+     * child. If there is no such grant yet, request one and return 0. If no quorum is
+     * required, return {@code preferred}.
      */
     public long epochFor(ChildKey key, long above, long preferred) {
         if (!this.voting.isRequired()) {
@@ -114,24 +117,33 @@ public final class Grants {
         return 0;
     }
 
-    /** Whether a child may run here under this epoch now; asks for it otherwise. */
+    /**
+     * Return whether a child may run on this member under the given epoch now, and
+     * request the grant if it is missing.
+     */
     public boolean permit(ChildKey key, long epoch) {
         return epochFor(key, epoch - 1, epoch) == epoch;
     }
 
-    /** Whether a child is held, but only under a later epoch than this. */
+    /**
+     * Return whether this member holds a child's grant under an epoch later than the
+     * given one.
+     */
     public boolean isAhead(ChildKey key, long epoch) {
         return this.voting.isRequired() && this.lease.epochOf(key) > epoch;
     }
 
-    /** Whether the voters have refused a child a moment ago. */
+    /**
+     * Return whether the last request for a child failed and is waiting to be retried.
+     */
     public boolean isRefused(ChildKey key) {
         return this.notBefore.containsKey(key);
     }
 
     /**
-     * Epoch under which a child may be handed to another member; 0 if the voters have yet
-     * to be asked, which then is done. It must have stopped.
+     * Return the epoch under which a child may be handed over to another member. If there
+     * is no such grant yet, request one and return 0. The child must already have
+     * stopped.
      */
     public long epochToHand(ChildKey key, MemberId to, long above) {
         if (!this.voting.isRequired()) {
@@ -145,8 +157,8 @@ public final class Grants {
         if (mayAsk(key)) {
             long epoch = Math.max(above, Math.max(floor(key), this.lease.epochOf(key)));
             this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
-            // voters may keep it for the other one from now on, whether the answer
-            // arrives or not
+            // From now on the voters may reserve the child for the other member, even if
+            // no response arrives.
             this.children.offered(key);
         }
         return 0;
@@ -164,7 +176,7 @@ public final class Grants {
         return !this.asked.contains(key) && !this.member.now().isBefore(this.notBefore.getOrDefault(key, Instant.MIN));
     }
 
-    /** Gives up what was granted and nobody needs, among these children. */
+    /** Release the grants of those given children that no longer need them. */
     public void releaseUnused(List<ChildKey> settled) {
         if (!this.voting.isRequired()) {
             return;
@@ -181,7 +193,7 @@ public final class Grants {
         this.used.clear();
     }
 
-    /** Sends what was asked for in this round of decisions. */
+    /** Send the requests that were collected in the current loop iteration. */
     void flush() {
         askOthers();
         send(this.member.self(), this.wanted);
@@ -190,7 +202,10 @@ public final class Grants {
         this.handing.clear();
     }
 
-    /** Where all voters have to answer, one may have been struck off that was asked. */
+    /**
+     * Under an arbiter, expire the requests of an earlier voter set so that they are
+     * retried. All voters must respond, and one of the recipients may have been evicted.
+     */
     private void askOthers() {
         Term present = this.voting.term();
         List.copyOf(this.open.entrySet())
@@ -289,24 +304,26 @@ public final class Grants {
     }
 
     /**
-     * Time until this member tries again when those who are here disagree: they have
-     * heard two members in different orders, who must not ask together once more.
+     * Return the retry delay after a split vote. The voters received the requests of two
+     * members in different orders, so each member uses a different delay to avoid another
+     * collision.
      */
     private Duration turn() {
         List<MemberId> members = this.member.directory().members().stream().map(Member::id).toList();
         return TURN.multipliedBy(members.indexOf(this.member.self()) + 1L);
     }
 
-    /** Time until it does when a child is refused: until its holder's is over, mostly. */
+    /**
+     * Return the retry delay after a rejection: the time until the current holder's
+     * reservation expires, but at most one renewal interval.
+     */
     private Duration pause(Ask ask) {
         Duration longest = this.times.interval();
         Duration wait = Duration.ofMillis(Math.max(10, ask.longestWait));
         return (wait.compareTo(longest) < 0) ? wait : longest;
     }
 
-    /**
-     * Lets the voters forget a request that has failed, and tries again a little later.
-     */
+    /** Withdraw the failed part of a request from the voters, and schedule a retry. */
     private void refuse(long sequence, Ask ask, List<ChildKey> keys, Duration pause) {
         if (keys.isEmpty()) {
             return;

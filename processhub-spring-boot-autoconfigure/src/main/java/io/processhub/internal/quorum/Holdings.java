@@ -8,12 +8,15 @@ import java.util.Map;
 import io.processhub.ChildKey;
 
 /**
- * Children that voters keep for this member, and what has changed of them: voters that
- * know a version are told what came after it.
+ * The children that the voters reserve for this member, with a versioned change log. A
+ * voter that knows an earlier version is sent only the changes since that version.
  */
 final class Holdings {
 
-    /** Changes that are kept for voters that are behind; others get everything. */
+    /**
+     * Maximum size of the change log. Voters that are further behind receive all
+     * children.
+     */
     private static final int MOST_CHANGES = 50_000;
 
     private final Map<ChildKey, Holding> holdings = new LinkedHashMap<>();
@@ -28,18 +31,18 @@ final class Holdings {
     private record Change(long version, ChildKey key, long epoch) {
     }
 
-    /** Grows with every change. */
+    /** Return the version, which increases with every change. */
     long version() {
         return this.version;
     }
 
-    /** Epoch under which a child is held, 0 if it is not. */
+    /** Return the epoch under which a child is held, or 0 if it is not held. */
     long epochOf(ChildKey key) {
         Holding holding = this.holdings.get(key);
         return (holding == null) ? 0 : holding.epoch();
     }
 
-    /** Whether a child was held already at a version. */
+    /** Return whether a child's current grant was already held at the given version. */
     boolean hadAt(ChildKey key, long version) {
         Holding holding = this.holdings.get(key);
         return holding != null && holding.version() <= version;
@@ -50,7 +53,7 @@ final class Holdings {
         change(key, epoch);
     }
 
-    /** Gives up a child; answers whether it was held. */
+    /** Release a child, and return whether it was held. */
     boolean remove(ChildKey key) {
         boolean held = this.holdings.remove(key) != null;
         if (held) {
@@ -67,21 +70,22 @@ final class Holdings {
         }
     }
 
-    /** All children, and their epochs. */
+    /** Return all held children with their epochs. */
     Map<ChildKey, Long> all() {
         Map<ChildKey, Long> all = new LinkedHashMap<>();
         this.holdings.forEach((key, holding) -> all.put(key, holding.epoch()));
         return all;
     }
 
-    /** Whether it is known what has changed since a version. */
+    /** Return whether the log contains all changes since the given version. */
     boolean remembers(long version) {
         long first = this.log.isEmpty() ? this.version + 1 : this.log.getFirst().version();
         return version + 1 >= first || version == this.version;
     }
 
     /**
-     * Children that have changed since a version, and their epochs, 0 for those given up.
+     * Return the children that have changed since the given version, with their epochs.
+     * Released children have epoch 0.
      */
     Map<ChildKey, Long> since(long version) {
         Map<ChildKey, Long> changes = new LinkedHashMap<>();

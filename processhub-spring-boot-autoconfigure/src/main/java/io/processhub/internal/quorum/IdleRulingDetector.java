@@ -7,9 +7,9 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long the arbiter's ruling has not been confirmed. The ruling's timestamp
- * is only compared with its previous value and time is taken from this member's clock, so
- * a step of the arbiter's clock has no effect.
+ * Measures how long the {@link ArbiterRecord} has not been confirmed. The record's
+ * timestamp is only compared with its previous value, and time is measured on this
+ * member's clock, so a step of the arbiter's clock has no effect.
  */
 final class IdleRulingDetector {
 
@@ -43,20 +43,26 @@ final class IdleRulingDetector {
     }
 
     /**
-     * A member that starts long after all others died should not wait for the whole
-     * outage time again. It accepts the age on which both clocks agree.
+     * Return the record's age at the first read, as the smaller of the ages by this
+     * member's clock and by the arbiter's. This saves a member that starts long after all
+     * others died from waiting for the whole outage time again.
      */
     private static Duration age(ArbiterRecord ruling, Instant sentAt) {
         Instant earlier = sentAt.isBefore(ruling.at()) ? sentAt : ruling.at();
         return earlier.isAfter(ruling.confirmedAt()) ? Duration.between(ruling.confirmedAt(), earlier) : Duration.ZERO;
     }
 
-    /** Return whether any member has written the ruling since this one first read it. */
+    /**
+     * Return whether any member has written the record since this member first read it.
+     */
     boolean hasChanged() {
         return this.changed;
     }
 
-    /** Return whether the voters have stopped, unless they have confirmed it since. */
+    /**
+     * Return whether the record's timeout has elapsed. If so, the voters have stopped,
+     * unless they have confirmed the record since it was last read.
+     */
     boolean isExpired(Instant now) {
         ArbiterRecord ruling = this.last;
         if (ruling == null) {

@@ -21,9 +21,10 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's lease on everything it holds. It asks the voters again and again; the
- * lease ends one duration after the newest request that a quorum has confirmed was
- * <em>sent</em>. What was added since that request is not covered yet.
+ * This member's lease on all children that it holds. The member periodically requests a
+ * renewal from the voters. The lease expires one lease duration after the member
+ * <em>sent</em> the newest request that a quorum has confirmed. Children that were added
+ * after that request are not covered yet.
  */
 public final class Lease {
 
@@ -39,7 +40,7 @@ public final class Lease {
 
     private final LinkedHashMap<Long, Round> rounds = new LinkedHashMap<>();
 
-    /** Children not confirmed by the last round, and when their leases end. */
+    /** Children that the last round did not confirm, and when their leases expire. */
     private final Map<ChildKey, Instant> limits = new LinkedHashMap<>();
 
     private long covered;
@@ -58,12 +59,12 @@ public final class Lease {
         this.voting = voting;
     }
 
-    /** One request to all voters. */
+    /** A lease request that was sent to all voters, and the votes received so far. */
     private record Round(Instant sentAt, long version, Term term, Map<String, Duration> votes,
             Map<ChildKey, Integer> contested) {
     }
 
-    /** Whether all voters that are here have voted in this electorate. */
+    /** Return whether all connected voters have voted under the given voter set. */
     boolean isConfirmedByAll(VoterSet electorate) {
         return this.voting.voters().stream().allMatch((voter) -> {
             Peer peer = this.peers.get(voter.id());
@@ -72,16 +73,18 @@ public final class Lease {
     }
 
     /**
-     * Whether most voters of an electorate know what was granted before it. Without that
-     * a grant could be known to one of them alone, and be forgotten with it.
+     * Return whether a majority of the given voter set knows the grants made under
+     * earlier sets. Otherwise, a grant might be known to only one voter and be lost with
+     * it.
      */
     public boolean isInformed(VoterSet electorate) {
         return informed(electorate, electorate) >= electorate.majority();
     }
 
     /**
-     * Whether enough of those who stay know that, too: whoever leaves must not take it
-     * along while others, who are here, have yet to learn it.
+     * Return whether enough of the voters that remain in {@code next} also know the
+     * earlier grants. A leaving voter must not be removed while connected voters still
+     * need to read its grants.
      */
     boolean isInformedWithout(VoterSet electorate, VoterSet next) {
         long here = this.voting.voters().stream().filter((voter) -> next.hasVoter(voter.id())).count();
@@ -99,12 +102,15 @@ public final class Lease {
         return this.until;
     }
 
-    /** When this member asked for what a quorum has confirmed last. */
+    /** Return when this member sent the last request that a quorum confirmed. */
     public Instant confirmedAt() {
         return this.confirmedAt;
     }
 
-    /** Since when the lease has been valid without a gap, or was until it ended. */
+    /**
+     * Return the start of the current, or most recent, period in which the lease was
+     * continuously valid.
+     */
     public Instant validSince() {
         return this.validSince;
     }
@@ -113,19 +119,25 @@ public final class Lease {
         return this.member.now().isBefore(this.until);
     }
 
-    /** When a voter has answered last. */
+    /** Return when a voter last responded. */
     Instant heard(MemberId voter) {
         Peer peer = this.peers.get(voter);
         return (peer == null) ? Instant.MIN : peer.heard;
     }
 
-    /** Whether a voter has confirmed something since it was let in. */
+    /**
+     * Return whether a voter has confirmed a lease request since the given admission
+     * term.
+     */
     boolean hasConfirmed(MemberId voter, Term letIn) {
         Peer peer = this.peers.get(voter);
         return peer != null && !letIn.isAfter(peer.confirmedIn);
     }
 
-    /** Epoch under which this member holds a child, 0 if it does not. */
+    /**
+     * Return the epoch under which this member holds a child, or 0 if it does not hold
+     * the child.
+     */
     public long epochOf(ChildKey key) {
         return this.holdings.epochOf(key);
     }
@@ -135,12 +147,15 @@ public final class Lease {
         return this.holdings.all().keySet();
     }
 
-    /** Whether the lease covers a child. */
+    /** Return whether the lease is valid and covers a child. */
     boolean covers(ChildKey key) {
         return this.holdings.hadAt(key, this.covered) && !this.limits.containsKey(key) && isValid();
     }
 
-    /** Addresses of voters that have answered lately. */
+    /**
+     * Return the addresses of the voters that have responded within the last lease
+     * duration.
+     */
     List<String> answering() {
         Instant since = this.member.now().minus(this.times.duration());
         return this.voting.voters().stream().filter((voter) -> {
@@ -149,13 +164,13 @@ public final class Lease {
         }).map((voter) -> voter.id().address()).toList();
     }
 
-    /** A quorum has granted a child. */
+    /** Record that a quorum has granted a child to this member. */
     void hold(ChildKey key, long epoch) {
         this.holdings.add(key, epoch);
         this.urgent = true;
     }
 
-    /** Gives up a child; it does not run here any more. */
+    /** Release the grant of a child that no longer runs on this member. */
     public void release(ChildKey key) {
         if (this.holdings.remove(key)) {
             unlimit(key, 0);
@@ -163,8 +178,10 @@ public final class Lease {
     }
 
     /**
-     * Gives up everything, unless the lease is valid: later epochs may be lost with those
-     * who had it since. Children that run must not go on when the lease is renewed.
+     * Release all grants if the lease has expired. Other members may have held the
+     * children under later epochs in the meantime, and knowledge of those epochs may have
+     * been lost with them. Running children must therefore not resume when the lease is
+     * renewed.
      */
     void releaseOutdated() {
         if (isValid()) {
@@ -176,7 +193,7 @@ public final class Lease {
         });
     }
 
-    /** Asks at the end of this round of decisions. */
+    /** Request a renewal at the end of the current loop iteration. */
     public void askSoon() {
         this.urgent = true;
     }
@@ -188,10 +205,12 @@ public final class Lease {
     }
 
     /**
-     * Asks, as it does again and again. Whoever refuses is asked once more, not always.
+     * Send the periodic renewal request. A voter that rejects it triggers at most one
+     * immediate retry per period.
      */
     void beat() {
-        // after a merge all members have to introduce themselves anew
+        // Retain peers that responded recently: after a cluster merge, members are
+        // missing from the view until they have introduced themselves again.
         Instant lately = this.member.now().minus(this.times.duration());
         this.peers.entrySet()
             .removeIf(
@@ -277,16 +296,18 @@ public final class Lease {
     }
 
     /**
-     * Counted from the request: nobody knows how long the answers took. No longer than
-     * any of those who confirmed it waits before it gives a child to others.
+     * Return the lease expiry that a round establishes. It is measured from when the
+     * request was sent, because the delay of the responses is unknown. The duration never
+     * exceeds the time that any confirming voter waits before it grants a child to
+     * another member.
      */
     private Instant endOf(Round round) {
         return round.sentAt().plus(shortest(round.votes().values().stream()));
     }
 
     /**
-     * The shortest lease of this member, of the voters that are here, and of some others:
-     * they differ while settings are changed member by member.
+     * Return the shortest of this member's lease duration, those of the connected voters,
+     * and the given ones. They differ during a rolling change of the setting.
      */
     private Duration shortest(Stream<Duration> others) {
         Stream<Duration> voters = this.voting.voters()
@@ -297,14 +318,14 @@ public final class Lease {
         return Stream.concat(others, voters).reduce(this.times.duration(), (a, b) -> (a.compareTo(b) <= 0) ? a : b);
     }
 
-    /** Time between two requests. */
+    /** Return the interval between two renewal requests. */
     Duration interval() {
         return new LeaseTimes(shortest(Stream.empty())).interval();
     }
 
     /**
-     * What too many voters contest is not renewed, and what they do not contest any more
-     * is.
+     * Exclude from the renewal the children that too many voters contest, and include
+     * again those that are no longer contested.
      */
     private void limit(Round round, int spare, Instant before) {
         round.contested().forEach((key, votes) -> {
@@ -335,7 +356,10 @@ public final class Lease {
         }
     }
 
-    /** Gives up children whose leases have ended because somebody else has them. */
+    /**
+     * Release the children whose leases have expired because the voters reserve them for
+     * another member.
+     */
     void endLimited() {
         this.limits.entrySet()
             .stream()

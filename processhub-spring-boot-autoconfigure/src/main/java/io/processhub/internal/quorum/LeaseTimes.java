@@ -3,51 +3,57 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 
 /**
- * What follows from how long a lease lasts. The same on every member.
+ * The timeouts and intervals that are derived from the lease duration. They are the same
+ * on every member.
  *
- * @param duration from when a member asked for a confirmation to the end of what it may
- * do with it
+ * @param duration how long a confirmed lease is valid, measured from when the request was
+ * sent
  */
 public record LeaseTimes(Duration duration) {
 
-    /** No lease is longer. */
+    /** The maximum lease duration. */
     public static final Duration LONGEST = Duration.ofMinutes(1);
 
     /**
-     * How long a voter waits for a holder that is silent: 3 % for clocks that run
-     * differently, and a little for good measure.
+     * Return how long a voter reserves the children of a silent holder: the lease
+     * duration, plus 3% for clock drift and a small safety margin.
      */
     public Duration patience() {
         return percent(103).plusMillis(20);
     }
 
-    /** Time between two confirmations. */
+    /** Return the interval between two lease renewals. */
     public Duration interval() {
         return percent(25);
     }
 
-    /** How long an answer may take to count. */
+    /** Return the time after which a response to a request is ignored. */
     Duration answerTime() {
         return percent(90);
     }
 
     /**
-     * How long a member whose lease has run out, and that is awake, waits before it stops
-     * its children.
+     * Return how long a member that was not paused waits after its lease has expired
+     * before it stops its children.
      */
     Duration grace() {
         return percent(15);
     }
 
     /**
-     * How long a member that was paused is given to renew its lease before it stops its
-     * children, which do not act meanwhile: two rounds, should the first be slow.
+     * Return how long a member has to renew its lease after a pause before it stops its
+     * children, which are inactive in the meantime. Allows for two renewal rounds, in
+     * case the first is slow.
      */
     Duration wakingTime() {
         return percent(50);
     }
 
-    /** Asked for all the time, and {@link Duration} divides decimals of any length. */
+    /**
+     * Return a percentage of the lease duration. Uses {@code long} arithmetic because
+     * this method is called very often and {@link Duration} divides with arbitrary
+     * precision.
+     */
     Duration percent(int percent) {
         return Duration.ofNanos(this.duration.toNanos() * percent / 100);
     }

@@ -29,9 +29,10 @@ import io.processhub.internal.protocol.VoterSet;
 final class LiveVoterSelector {
 
     /**
-     * Percentage of a lease after which a voter that does not answer is struck off, and
-     * the same for the side with fewer voters. They differ by more than the time between
-     * two confirmations, as one side may have heard the other so much longer.
+     * Percentage of a lease after which a silent voter is evicted. The side with fewer
+     * voters uses {@link #SECOND} instead. The two differ by more than the renewal
+     * interval, because one side may have received its last response that much later than
+     * the other.
      */
     private static final int FIRST = 130;
 
@@ -41,16 +42,23 @@ final class LiveVoterSelector {
     private static final int OVERDUE = 65;
 
     /**
-     * Percentage of a lease within which a voter on this side has answered: more than the
-     * time between two confirmations, and less than what is left of {@link #FIRST}. Links
-     * do not fall silent at one moment, so some of the other side are heard once more.
+     * Percentage of a lease within which a voter must have responded to count as being on
+     * this side of a partition. It is more than the renewal interval, and less than the
+     * remainder of {@link #FIRST}. Links do not all fail at the same moment, so some
+     * voters on the other side may respond one more time.
      */
     private static final int LATELY = 35;
 
-    /** Leases for which a member waits that was let in and has confirmed nothing. */
+    /**
+     * Number of leases before a member is added again if it was evicted without ever
+     * having confirmed a lease.
+     */
     private static final int PROBATION = 10;
 
-    /** Last digits of a boot id; what is before them names the place. */
+    /**
+     * Length of the random suffix of a boot ID. The part before it identifies the address
+     * and the machine.
+     */
     private static final int RANDOM_PART = 8;
 
     private final LocalMember member;
@@ -67,25 +75,29 @@ final class LiveVoterSelector {
 
     private final Map<MemberId, Instant> notBefore = new HashMap<>();
 
-    /** By how much recent checks were late, by their time: this member was paused. */
+    /**
+     * How late recent checks ran, by the time of the check. A delay means that this
+     * member was paused.
+     */
     private final NavigableMap<Instant, Duration> delays = new TreeMap<>();
 
     private Instant lastLook = Instant.MIN;
 
     /**
-     * Planned already: each look plans another one, and there must not be more and more.
+     * Time of the check that is already scheduled. Each check can schedule another one,
+     * so this prevents timers from accumulating.
      */
     private Instant nextLook = Instant.MIN;
 
-    /** Since when this member has been listening without a pause. */
+    /** When this member last resumed from a pause. */
     private Instant awakeSince = Instant.MIN;
 
-    /** Until when this member counts as one of the side with fewer voters. */
+    /** Until when this member considers itself to be on the side with fewer voters. */
     private Instant outnumberedUntil = Instant.MIN;
 
     /**
-     * Attendance of those who vote now.
-     * @param arbitration asks {@link #next} again
+     * Create a selector.
+     * @param arbitration a callback that calls {@link #next} again
      */
     LiveVoterSelector(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantTable table,
             Runnable arbitration) {
@@ -97,7 +109,7 @@ final class LiveVoterSelector {
         this.arbitration = arbitration;
     }
 
-    /** This member is awake; to be called again and again. */
+    /** Detect pauses of this member. Must be called periodically. */
     void look() {
         Instant now = this.member.now();
         Instant due = this.lastLook.plus(this.times.interval());
@@ -112,8 +124,8 @@ final class LiveVoterSelector {
     }
 
     /**
-     * Who is to vote, each with the term in which it was let in; {@code next} for those
-     * who are new.
+     * Return the members that should vote, each with its admission term. New voters get
+     * the term {@code next}.
      */
     SequencedMap<MemberId, Term> next(VoterSet present, Term next) {
         SequencedMap<MemberId, Term> voters = voters(present);
@@ -143,7 +155,10 @@ final class LiveVoterSelector {
         return chosen;
     }
 
-    /** No later than one of them is missed, if that is before the next confirmation. */
+    /**
+     * Schedule a check for when the first of the given voters times out, if that is
+     * before the next renewal.
+     */
     private void lookAgain(Collection<MemberId> voters) {
         Instant now = this.member.now();
         Instant soon = now.plus(this.times.interval());
@@ -170,7 +185,10 @@ final class LiveVoterSelector {
         return voters;
     }
 
-    /** Whether a voter was where this member is now: it has ended, or there were two. */
+    /**
+     * Return whether another voter has the same address and machine as this member. That
+     * voter must be down, because two members cannot run there at the same time.
+     */
     boolean hasPredecessor(VoterSet electorate) {
         MemberId self = this.member.self();
         return voters(electorate).keySet()
@@ -178,22 +196,26 @@ final class LiveVoterSelector {
             .anyMatch((voter) -> !voter.equals(self) && place(voter).equals(place(self)));
     }
 
-    /** Address and machine: two machines may have the same address. */
+    /**
+     * Return the part of an ID that identifies the address and the machine. Two machines
+     * may have the same address.
+     */
     private static String place(MemberId id) {
         int end = id.value().length() - RANDOM_PART;
         return id.value().substring(0, Math.max(id.address().length(), end));
     }
 
     /**
-     * Whoever is cut off misses the others one after the other. It must not take those
-     * that it has yet to miss for its side, and strike off the first.
+     * Return whether a voter has responded since the last member left the cluster. An
+     * isolated member loses the other members one at a time. It must not count those that
+     * it has not lost yet as its own side and evict the first one.
      */
     private boolean hasAnsweredSinceDeparture(MemberId voter) {
         return voter.equals(this.member.self())
                 || this.lease.heard(voter).isAfter(this.member.directory().lastDeparture());
     }
 
-    /** Whether a voter has left or is silent, and is yet to be struck off. */
+    /** Return whether a voter has left or is silent, and has not been evicted yet. */
     boolean hasLostVoter() {
         VoterSet present = this.voting.electorate();
         return present != null
@@ -206,7 +228,9 @@ final class LiveVoterSelector {
         return present != null && voters(present).keySet().stream().anyMatch((voter) -> isSilent(voter, OVERDUE));
     }
 
-    /** The cluster has removed it: its connections are closed. */
+    /**
+     * Return whether the cluster has removed a voter, so that its connections are closed.
+     */
     private boolean hasLeft(MemberId voter) {
         return !this.member.directory().goneOf(List.of(voter)).isEmpty();
     }
@@ -217,12 +241,13 @@ final class LiveVoterSelector {
 
     private Instant missedAt(MemberId voter, int percent) {
         Instant heard = later(this.lease.heard(voter), this.awakeSince);
-        // After a ruling, the smaller side restarts its timeout. The larger side must
-        // not, or its lease would expire before it has evicted the remaining voters.
+        // After the voter set changes, the smaller side restarts its timeout. The larger
+        // side must not, or its lease would expire before it has evicted the remaining
+        // voters.
         Instant ruled = this.voting.adoptedAt();
         boolean restart = heard.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
         Instant since = restart ? ruled : heard;
-        // while this member was paused, it neither sent requests nor read responses
+        // While this member was paused, it neither sent requests nor read responses.
         Duration paused = this.delays.tailMap(since, false).values().stream().reduce(Duration.ZERO, Duration::plus);
         return since.plus(this.times.percent(percent)).plus(paused);
     }
@@ -231,7 +256,10 @@ final class LiveVoterSelector {
         return this.member.now().isBefore(this.outnumberedUntil);
     }
 
-    /** Whether a voter has confirmed something since both it and this member vote. */
+    /**
+     * Return whether a voter has confirmed a lease since both it and this member became
+     * voters.
+     */
     private boolean hasVotedWithThis(MemberId voter) {
         VoterSet present = this.voting.electorate();
         return present != null && Stream.of(voter, this.member.self())
@@ -243,7 +271,10 @@ final class LiveVoterSelector {
         return one.isAfter(other) ? one : other;
     }
 
-    /** One of them lets others in and go, so that they do not all ask for the same. */
+    /**
+     * Return whether this member is responsible for adding and removing voters. Only one
+     * voter is, so that they do not all request the same change.
+     */
     private boolean isChair(List<MemberId> answering) {
         return answering.stream()
             .filter((voter) -> !isLeaving(voter))
@@ -258,8 +289,9 @@ final class LiveVoterSelector {
     }
 
     /**
-     * Members that have asked for a lease lately, so that they are surely here. Since the
-     * last ruling, too: it may have struck off one that was heard here a moment longer.
+     * Return the non-voters that have requested a lease recently and so are certainly
+     * reachable. The request must also be newer than the current voter set, which may
+     * have just evicted a member whose last request still arrived here.
      */
     private List<MemberId> newcomers(VoterSet present) {
         Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());
@@ -273,7 +305,10 @@ final class LiveVoterSelector {
             .toList();
     }
 
-    /** Whoever leaves is not waited for, if others stay who know what it has granted. */
+    /**
+     * Remove the voters that are leaving, provided that a remaining voter knows their
+     * grants.
+     */
     private void dismiss(SequencedMap<MemberId, Term> chosen) {
         boolean known = chosen.entrySet()
             .stream()

@@ -15,13 +15,15 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which electorate is to follow the present one, so that those vote who are here and
- * any two quorums in a row have a voter in common. Whether it does follow is up to the
- * voters, whom the {@link Proposer} asks.
+ * Plans the next voter set, so that the connected members become voters and the quorums
+ * of two consecutive sets always share a voter. The change takes effect only if the
+ * voters accept it from the {@link Proposer}.
  */
 final class NextElectorate {
 
-    /** Leases that a voter is given to begin to vote before the next one is let in. */
+    /**
+     * Number of leases that a new voter has to start voting before the next one is added.
+     */
     private static final int PATIENCE = 5;
 
     private final LocalMember member;
@@ -36,15 +38,15 @@ final class NextElectorate {
 
     private final Map<String, Instant> lostAt = new HashMap<>();
 
-    /** When this member has heard first of those who do not vote yet. */
+    /** When this member first saw each member that is not a voter yet. */
     private final Map<MemberId, Instant> heardAt = new HashMap<>();
 
     private Instant agreedAt = Instant.MIN;
 
-    /** Since when a voter that leaves waits for the next newcomer to be let in. */
+    /** Since when a leaving voter has been waiting for the next member to be added. */
     private Instant keptSince = Instant.MIN;
 
-    /** Who has voted since then. */
+    /** The voters at {@link #keptSince}. */
     private Map<String, Term> keptAmong = Map.of();
 
     private int warnedOf;
@@ -58,15 +60,12 @@ final class NextElectorate {
         this.lease = lease;
     }
 
-    /** Takes note that most voters have agreed to the present electorate. */
+    /** Record that a majority has accepted the current voter set. */
     void agreed() {
         this.agreedAt = this.member.now();
     }
 
-    /**
-     * Takes note of newcomers, and of voters that are not here any more; to be called
-     * again and again.
-     */
+    /** Track joining members and absent voters. Must be called periodically. */
     void noteMembers() {
         VoterSet present = this.voting.electorate();
         if (present == null) {
@@ -84,7 +83,10 @@ final class NextElectorate {
             .forEach((address) -> this.lostAt.putIfAbsent(address, this.member.now()));
     }
 
-    /** The electorate with the next change there is to make; null if there is none. */
+    /**
+     * Return the voter set with the next change applied, or {@code null} if no change is
+     * due.
+     */
     @Nullable VoterSet next(VoterSet present) {
         String leaving = leaving(present);
         List<MemberId> newcomers = newcomers(present);
@@ -99,15 +101,16 @@ final class NextElectorate {
             return towards(best, present, newcomers);
         }
         if (!newcomers.isEmpty() && best >= size && isKeptForSuccessor(present, leaving)) {
-            // for a moment one more may vote than the strategy wants: a quorum stays a
-            // majority
+            // There may briefly be one more voter than the strategy allows. A quorum is
+            // still a majority.
             return towards(size + 1, present, newcomers);
         }
         return without(present, firstToGo(present, leaving));
     }
 
     /**
-     * The next step to so many voters, all of them here; null if none is to be made now.
+     * Return the next step toward a voter set of the given size whose voters are all
+     * connected, or {@code null} if no step is possible now.
      */
     private @Nullable VoterSet towards(int best, VoterSet present, List<MemberId> newcomers) {
         int size = present.voters().size();
@@ -122,8 +125,9 @@ final class NextElectorate {
     }
 
     /**
-     * Whether a voter that leaves has to wait for a newcomer: without it one crash would
-     * cost the quorum, perhaps for good. Not for long, as it has little time to leave.
+     * Return whether a leaving voter must wait for a joining member to be added. Without
+     * the leaving voter, a single crash would lose the quorum, possibly permanently. The
+     * wait is short, because a member has limited time to shut down.
      */
     private boolean isKeptForSuccessor(VoterSet present, String leaving) {
         VoterSet rest = present.without(leaving, this.strategy);
@@ -138,8 +142,8 @@ final class NextElectorate {
     }
 
     /**
-     * A lost voter goes before one that leaves, if those that stay would be too few ever
-     * to agree to another change.
+     * Return the voter to remove first. A lost voter is removed before a leaving one if
+     * the remaining voters would otherwise be too few to accept any further change.
      */
     private String firstToGo(VoterSet present, String leaving) {
         VoterSet rest = present.without(leaving, this.strategy);
@@ -151,21 +155,24 @@ final class NextElectorate {
         return electorate.voters().size() - electorate.count(this.lostAt);
     }
 
-    /** The fewer vote, the sooner most of them are lost. */
+    /**
+     * Warn if some members cannot become voters. The fewer voters there are, the sooner a
+     * majority of them is lost.
+     */
     private void warn(VoterSet present, int best) {
         int available = this.member.directory().staying().size();
         if (best < available && best != this.warnedOf) {
             this.warnedOf = best;
-            this.member.warn("only " + best + " of " + available
-                    + " members vote: more would let two sides of a split have the quorum of " + present.quorum()
-                    + " that is set, which is no more than half of them. If most of these " + best
-                    + " are lost, nothing runs; set a larger quorum-size");
+            this.member.warn("Only " + best + " of " + available + " members are voters, because with more voters both"
+            + " sides of a network partition could reach the configured quorum of " + present.quorum()
+            + ". If a majority of these " + best + " voters is lost, all children stop."
+            + " Increase the quorum-size of the strategy under processhub.partition-tolerance.");
         }
     }
 
     /**
-     * Whether the last one that was let in votes by now: until then it makes a quorum
-     * larger and does not help to reach it.
+     * Return whether the most recently added voter is voting, or has had enough time to
+     * start. Until it votes, it enlarges the quorum without helping to reach it.
      */
     private boolean isSettled(VoterSet present) {
         Instant given = this.voting.adoptedAt().plus(this.times.duration().multipliedBy(PATIENCE));
@@ -173,9 +180,9 @@ final class NextElectorate {
     }
 
     /**
-     * Whether the next one votes as soon as it is let in. It does not before all leases
-     * are over that somebody at its address may have confirmed before it came; a lease
-     * that needs its vote would end meanwhile.
+     * Return whether the next member would vote as soon as it is added. It cannot vote
+     * until all leases that a predecessor at its address may have confirmed have expired,
+     * and a lease that needed its vote would expire in the meantime.
      */
     private boolean isReady(List<MemberId> newcomers) {
         Instant heard = this.heardAt.getOrDefault(newcomers.getFirst(), this.member.now());
@@ -188,14 +195,16 @@ final class NextElectorate {
                 ? next : null;
     }
 
-    /** Whether lost voters count until others take their places, however long that is. */
+    /**
+     * Return whether lost voters count indefinitely, until other members replace them.
+     */
     private boolean isReplacing() {
         return this.strategy.memory().isEmpty();
     }
 
     /**
-     * Whether every lease is over that was confirmed by the electorate before the present
-     * one: until most agreed to that, the others could go on to confirm some.
+     * Return whether all leases that the previous voter set confirmed have expired. That
+     * set could still confirm leases until a majority had accepted the current one.
      */
     private boolean isTimeToShrink() {
         return !this.member.now().isBefore(this.agreedAt.plus(this.times.patience()));
@@ -215,8 +224,9 @@ final class NextElectorate {
     }
 
     /**
-     * A voter that has left, or has been lost for long enough; or one that is about to
-     * leave, whose vote helps to let go of the others.
+     * Return the address of the next voter to remove, or {@code null}. Voters that have
+     * left or have been lost for long enough come first. Voters that are about to leave
+     * come last, because their votes help to remove the others.
      */
     private @Nullable String leaving(VoterSet present) {
         List<String> leaving = present.voters()

@@ -10,18 +10,23 @@ import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * A member that the eldest node hears, but too few of those that vote: the cluster counts
- * it in, so nobody would take its children over, and it has no quorum to run them. It
- * asks the eldest to go on without it. Who has a quorum stays, whomever it does not hear.
+ * Handles a partial partition, in which a member can reach the oldest node but too few
+ * voters. The member is still in the cluster, so its children are not taken over, but it
+ * has no quorum to run them. It therefore requests the oldest node to remove it from the
+ * cluster. A member that has a quorum stays, even if it cannot reach some members.
  */
 final class PartialPartition {
 
     /**
-     * Longest time without the quorum that was there; about as long as heartbeats are.
+     * How long a member that has lost its quorum waits before it requests removal.
+     * Roughly the cluster's heartbeat timeout.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-    /** The same while nodes have come or gone, and find each other. */
+    /**
+     * The timeout that applies after nodes have joined or left, while they are still
+     * discovering each other.
+     */
     private static final Duration PATIENCE_AT_FIRST = MembershipView.SILENCE;
 
     private final LocalMember member;
@@ -30,7 +35,7 @@ final class PartialPartition {
 
     private List<String> nodes = List.of();
 
-    /** Whether there was a quorum since nodes came or went last. */
+    /** Whether this member has had a quorum since nodes last joined or left. */
     private boolean settled;
 
     private Instant lastLook = Instant.MAX;
@@ -44,11 +49,14 @@ final class PartialPartition {
         this.quorums = quorums;
     }
 
-    /** To be called again and again. */
+    /**
+     * Request removal if the quorum has been missing for too long. Must be called
+     * periodically.
+     */
     void look() {
         List<String> others = this.member.directory().otherNodes();
         boolean missing = this.quorums.isMissing();
-        // who was paused has not heard the others for that reason
+        // After a pause, missing responses do not indicate a partition.
         boolean slept = isOver(this.lastLook, PATIENCE.dividedBy(2));
         this.lastLook = this.member.now();
         if (slept || !others.equals(this.nodes)) {
@@ -67,7 +75,7 @@ final class PartialPartition {
         }
     }
 
-    /** Whether the cluster has as many nodes as a quorum takes. */
+    /** Return whether the cluster has enough nodes for a quorum. */
     private boolean areEnough() {
         return this.nodes.size() + 1 >= this.quorums.published().required();
     }
@@ -80,12 +88,15 @@ final class PartialPartition {
         return !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(patience));
     }
 
-    /** Only the eldest node can tell the cluster that another one is not in it. */
+    /**
+     * Handle a removal request. Only the oldest node can remove another node from the
+     * cluster.
+     */
     void receive(VotingMessage.Unheard unheard) {
         boolean eldest = this.member.directory().eldestNode().equals(this.member.directory().self().node());
         if (eldest && isOver(this.heldSince, PATIENCE) && this.nodes.contains(unheard.node())) {
-            this.member.warn("member " + unheard.member()
-                    + " is heard here, but not by enough of those that vote: the cluster goes on without it until the network is whole");
+            this.member.warn("Member " + unheard.member() + " can reach this member but too few voters (partial"
+            + " network partition). Removing it from the cluster until the network recovers.");
             this.member.outbox().add(new Effect.RemoveNode(unheard.node()));
         }
     }

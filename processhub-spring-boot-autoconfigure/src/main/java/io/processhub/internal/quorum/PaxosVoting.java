@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
@@ -14,9 +13,10 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Voting where the voters agree among themselves on who votes. This member may do so only
- * after it has read what the other voters have granted, and after every lease is over
- * that a member at the same address may have confirmed before a restart.
+ * {@link Voting} in which the voters agree on the voter set among themselves. This member
+ * may vote only after it has read the grants of the other voters, and after all leases
+ * have expired that a predecessor (an earlier member at the same address) may have
+ * confirmed.
  */
 final class PaxosVoting extends Voting {
 
@@ -32,43 +32,51 @@ final class PaxosVoting extends Voting {
 
     private Term promised = Term.NONE;
 
-    /** Term in which this member was let in when it read the grants of the others. */
+    /**
+     * This member's admission term once it has read the grants, otherwise {@link
+     * Term#NONE}.
+     */
     private Term established = Term.NONE;
 
-    /** Term of a predecessor here, once this member has learned what it agreed to. */
+    /**
+     * The admission term of a predecessor, once this member has learned what that
+     * predecessor accepted.
+     */
     private Term remembered = Term.NONE;
 
     /**
-     * Electorates heard of in which a predecessor at this address voted: any of them may
-     * be the last that was agreed to.
+     * The known voter sets in which a predecessor voted. Any of them may be the last one
+     * that was chosen.
      */
     private final List<VoterSet> unread = new ArrayList<>();
 
-    /** When this member was first here, and a predecessor was not any more. */
+    /** When this member joined. Any predecessor was down by then. */
     private Instant cameAt = Instant.MAX;
 
     private Instant bornAt = Instant.MAX;
 
-    /** Term in which this address was let in when this member began to learn. */
+    /** The admission term of this address when this member started to read the grants. */
     private Term learningSince = Term.NONE;
 
     private final GrantReading reading;
 
     /**
-     * Whether this member, a voter, knows each grant that was made before the present
-     * electorate. It does not when a voter was let go: a quorum may have had just that
-     * one in common with those that stay.
+     * Whether this voter knows every grant made before the current voter set. Becomes
+     * {@code false} when a voter is removed, because that voter may have been the only
+     * one that a past quorum shares with the voters being relied on now.
      */
     private boolean informed = true;
 
-    /** The one before, if it is known: those who voted in it know what was granted. */
+    /** The preceding voter set, if known. Its voters know the earlier grants. */
     private @Nullable VoterSet former;
 
     /**
-     * What a member knows that has just come: nothing.
-     * @param required whether it takes a quorum to run children
-     * @param highestEpoch no epoch is known to have been granted that is greater
-     * @param raised called when grants made before count no more
+     * Create an instance that does not know a voter set yet.
+     * @param required whether running children requires a quorum
+     * @param highestEpoch supplies an upper bound of the epochs known to have been
+     * granted
+     * @param raised called when the epoch floor is raised, which invalidates earlier
+     * grants
      */
     PaxosVoting(LocalMember member, LeaseTimes times, GrantTable table, boolean required, LongSupplier highestEpoch,
             Runnable raised) {
@@ -86,9 +94,9 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Whether this member knows of a later electorate, or has promised to accept none as
-     * old as this one: whoever asks has to be told, or this member would stay outside for
-     * ever.
+     * Return whether this member knows a later voter set, or has promised to reject any
+     * as old as the given term. The requester must be informed, or this member would be
+     * excluded from voting indefinitely.
      */
     @Override
     boolean isBeyond(Term asked) {
@@ -113,16 +121,19 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Whether another electorate must not be founded here: there is one that this member
-     * does not know, wherever those are by now who do.
+     * Return whether a voter set may exist that this member does not know. If so, no
+     * initial voter set may be created, even if the members that know the existing one
+     * are unreachable.
      */
     boolean isMissingElectorate() {
         return electorate() == null && (hasHeardOfElectorate() || this.member.directory().hasMissedElder());
     }
 
     /**
-     * Promises to accept nothing of an older ballot; answers whether it does.
-     * @param latest electorate to be followed; null if one is to be founded
+     * Promise to reject all proposals with an older ballot.
+     * @param latest the voter set that the proposer intends to succeed, or {@code null}
+     * if it intends to create the initial one
+     * @return whether the promise was given
      */
     boolean promise(Term ballot, @Nullable VoterSet latest) {
         if (latest == null && isMissingElectorate()) {
@@ -133,7 +144,10 @@ final class PaxosVoting extends Voting {
         return given || ballot.equals(this.promised);
     }
 
-    /** Takes over a later electorate, unless a promise forbids it; whether it did. */
+    /**
+     * Adopt a later voter set unless a promise forbids it, and return whether it was
+     * adopted.
+     */
     @Override
     boolean adopt(@Nullable VoterSet later, boolean forced) {
         if (later == null || later.isRuled() || !later.term().isAfter(term()) || !forced && isForbidden(later)) {
@@ -146,7 +160,8 @@ final class PaxosVoting extends Voting {
         boolean founded = earlier == null && this.promised.equals(later.term());
         follow(later);
         this.promised = this.promised.isAfter(later.term().first()) ? this.promised : later.term().first();
-        // whoever let this very member in knew that it cannot know what was before
+        // If this member itself was added, the voters knew that it has no earlier state
+        // to recover.
         if (forced || later.hasLetIn(this.member.self())) {
             this.unread.clear();
         }
@@ -159,8 +174,9 @@ final class PaxosVoting extends Voting {
             this.bornAt = (this.bornAt == Instant.MAX) ? this.member.now() : this.bornAt;
         }
         else if (admitted != null && !admitted.equals(this.established)) {
-            // a predecessor has not voted since, however often the electorate changes;
-            // this member itself has, if it was let go and comes back
+            // A predecessor cannot have voted since this member joined, however often the
+            // voter set changes. This member itself may have, if it was removed and is
+            // added again.
             boolean first = this.bornAt == Instant.MAX && this.cameAt.isBefore(this.member.now());
             this.established = Term.NONE;
             this.bornAt = admitted.equals(this.learningSince) ? this.bornAt : first ? this.cameAt : this.member.now();
@@ -175,12 +191,11 @@ final class PaxosVoting extends Voting {
         return true;
     }
 
-    /** Whether nothing but a promise keeps this member from accepting it. */
+    /** Return whether only a promise prevents this member from accepting a voter set. */
     boolean isForbidden(VoterSet later) {
         return later.term().isAfter(term()) && this.promised.isAfter(later.term().first());
     }
 
-    /** Whether the votes of this member count. */
     @Override
     boolean mayVote() {
         VoterSet present = electorate();
@@ -188,7 +203,8 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Whether this member, a voter, remembers what it agreed to, or has learned it anew.
+     * Return whether this voter remembers what it accepted, or has recovered that state
+     * after a restart.
      */
     boolean remembers() {
         MemberId self = this.member.self();
@@ -198,8 +214,9 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Whether it remembers what it promised before, as a voter of an electorate that it
-     * may not have heard of: whoever was let in there has accepted nothing later.
+     * Return whether this member remembers its earlier promises, possibly as a voter in a
+     * set that it has not received yet. A member that was itself added in {@code latest}
+     * cannot have accepted anything later.
      */
     boolean knowsItsPromises(@Nullable VoterSet latest) {
         return remembers() || latest != null && latest.hasLetIn(this.member.self());
@@ -220,7 +237,10 @@ final class PaxosVoting extends Voting {
                 || this.unread.stream().anyMatch((past) -> past.hasVoter(voter)));
     }
 
-    /** Asks again those who have not answered; to be called again and again. */
+    /**
+     * Repeat the request to the voters that have not responded. Must be called
+     * periodically.
+     */
     @Override
     void read() {
         this.cameAt = (this.cameAt == Instant.MAX) ? this.member.now() : this.cameAt;
@@ -239,9 +259,10 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Most of those that stay, this one among them, have a voter in common with every
-     * quorum there was, also without the one that was let go. So have fewer, if that one
-     * counts, too.
+     * Check whether enough voters have been read after a voter was removed. A majority of
+     * the remaining voters, including this member, shares a voter with every past quorum,
+     * even without the removed voter. Fewer are sufficient if the removed voter is
+     * counted as well.
      */
     private void inform(VoterSet present) {
         VoterSet before = this.former;
@@ -263,7 +284,8 @@ final class PaxosVoting extends Voting {
     }
 
     private void establish(VoterSet present) {
-        // the others have had time to answer since the electorate changed last
+        // Whether the other voters have had time to respond since the voter set last
+        // changed.
         boolean late = isOver(adoptedAt(), 2);
         boolean enough = this.reading.hasReadEnough(present)
                 && this.unread.stream().allMatch(this.reading::hasReadEnough);
@@ -273,24 +295,25 @@ final class PaxosVoting extends Voting {
             this.remembered = admitted;
             this.informed = true;
             this.unread.clear();
-            this.member.note("this member votes from now on");
+            this.member.note("This member is now an active voter.");
             this.table.forgetUpTo(enough ? 0 : this.highestEpoch.getAsLong());
         }
     }
 
     /**
-     * Where too many voters have lost what they knew, and none of them learns it while
-     * the others wait once more, those that are here have to do, and nothing that was
-     * granted before counts any more. That takes most of them, if each remembers what it
-     * agreed to, or if the rest is harmless: else a part of them could have gone on
-     * elsewhere.
+     * Return whether this member may start from scratch, which invalidates all earlier
+     * grants. This is the fallback when too many voters have lost their state and none of
+     * them has recovered it during a further wait. It requires a majority of voters that
+     * each remember what they accepted, or proof that the absent voters cannot have
+     * chosen a later voter set. Otherwise, some voters could have continued on another
+     * side of a partition.
      */
     private boolean canBeginAnew(VoterSet present) {
         return present.hasLetIn(this.member.self()) && this.reading.hasRead(present, VotingMessage.Knowledge.NEW)
                 || this.reading.isRestHarmless(present) && this.unread.stream().allMatch(this.reading::isRestHarmless);
     }
 
-    /** Every lease has ended that a predecessor at this address may have confirmed. */
+    /** Return whether all leases that a predecessor may have confirmed have expired. */
     private boolean isPredecessorOver() {
         return isOver(this.bornAt, 1);
     }

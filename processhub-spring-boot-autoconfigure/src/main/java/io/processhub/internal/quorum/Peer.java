@@ -5,7 +5,7 @@ import java.time.Instant;
 
 import io.processhub.internal.protocol.Term;
 
-/** What a voter is known to know. */
+/** What this member knows about a voter from its responses to lease requests. */
 final class Peer {
 
     long version = -1;
@@ -14,15 +14,18 @@ final class Peer {
 
     Term confirmedIn = Term.NONE;
 
-    /** Latest electorate whose voters' grants it knew all. */
+    /** The latest term in which the voter reported that it knew all grants. */
     Term informedIn = Term.NONE;
 
     Instant heard = Instant.MIN;
 
-    /** Its own lease; longer than any until it has told. */
+    /** The voter's own lease duration, or the maximum until it has reported one. */
     Duration lease = LeaseTimes.LONGEST;
 
-    /** Whether it was asked once more since the last beat, because it refused. */
+    /**
+     * Whether a rejection by this voter has already triggered a retry in the current
+     * renewal period.
+     */
     boolean repeated;
 
 }

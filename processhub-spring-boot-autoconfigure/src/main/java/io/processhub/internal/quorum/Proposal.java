@@ -12,7 +12,8 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the electorate on its way: first promises are collected, then acceptances.
+ * A change of the voter set that is in progress. The proposer first collects promises and
+ * then acceptances.
  */
 final class Proposal {
 
@@ -22,12 +23,12 @@ final class Proposal {
 
     final Map<String, Boolean> promises = new LinkedHashMap<>();
 
-    /** Promises of voters that remember what they promised before. */
+    /** Promises from voters that remember their earlier promises. */
     final Map<String, Boolean> binding = new HashMap<>();
 
     final Map<String, Boolean> acceptances = new HashMap<>();
 
-    /** Nodes that were asked for a promise knowing the latest electorate. */
+    /** Nodes that have been sent a prepare request with the latest voter set. */
     final Set<String> asked = new HashSet<>();
 
     @Nullable VoterSet latest;

@@ -19,10 +19,11 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the electorate when members come or go, if this member is the eldest. Each
- * change is agreed on by most of the electorate before and after it (single-decree Paxos
- * for each term, one voter more or less at a time, as Raft changes its members), so that
- * any quorum of one has a voter in common with any quorum of the next.
+ * Changes the voter set when members join or leave. Only the oldest member proposes
+ * changes. Each change must be accepted by a majority of both the old and the new set, so
+ * that any quorum of one set shares a voter with any quorum of the next. Each term is
+ * decided by single-decree Paxos, and one voter is added or removed at a time, as in
+ * Raft's membership changes.
  */
 final class Proposer implements VoterSetManager {
 
@@ -42,12 +43,12 @@ final class Proposer implements VoterSetManager {
 
     private @Nullable Proposal proposal;
 
-    /** Term that this chair has seen agreed on. */
+    /** The latest term that this proposer has seen a majority accept. */
     private Term agreed = Term.NONE;
 
     private long outbid;
 
-    /** Latest electorate told of that a promise has kept this member from accepting. */
+    /** The latest voter set that this member had to reject because of a promise. */
     private @Nullable VoterSet refused;
 
     private Instant lastLook = Instant.MAX;
@@ -55,8 +56,9 @@ final class Proposer implements VoterSetManager {
     private Instant awakeSince = Instant.MIN;
 
     /**
-     * Proposer of a member, which has to be the eldest to use it.
-     * @param highestEpoch no epoch is known to have been granted that is greater
+     * Create a proposer.
+     * @param highestEpoch supplies an upper bound of the epochs known to have been
+     * granted
      */
     Proposer(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy, PaxosVoting voting, Lease lease,
             LongSupplier highestEpoch) {
@@ -127,7 +129,10 @@ final class Proposer implements VoterSetManager {
         }
     }
 
-    /** Nodes without the hub keep silent for ever. */
+    /**
+     * Return whether all nodes have introduced themselves or have had enough time to do
+     * so. Nodes that do not run the hub may never respond.
+     */
     private boolean knowsEveryone() {
         Instant arrival = this.member.directory().lastArrival();
         return this.member.directory().isAcquainted()
@@ -151,7 +156,10 @@ final class Proposer implements VoterSetManager {
                     new VotingMessage.Prepare(here, next.ballot, next.latest)));
     }
 
-    /** Those who vote in an electorate that another voter has told of. */
+    /**
+     * Repeat the prepare phase with the voters of a later voter set that another voter
+     * has reported.
+     */
     private void prepareAgain(Proposal current, VoterSet latest) {
         current.latest = latest;
         current.asked.clear();
@@ -191,7 +199,7 @@ final class Proposer implements VoterSetManager {
         countPromises(current, false);
     }
 
-    /** A ballot that was begun by another member, and that this one has to exceed. */
+    /** Record another member's ballot, which this member's next ballot must exceed. */
     @Override
     public void heardOf(Term promised) {
         this.outbid = Math.max(this.outbid, promised.ballot());
@@ -211,8 +219,10 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Nobody knows of an electorate: those who have promised are the first, if they are
-     * most of those who ever met, so that no two sides of an early split do the same.
+     * Propose the initial voter set, because no member knows of an existing one. It
+     * consists of the members that have promised. They must be a majority of the largest
+     * membership seen so far, so that two sides of an early partition cannot both do
+     * this.
      */
     private void found(Proposal current, List<Member> here) {
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
@@ -276,8 +286,9 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Whoever proposes it has to exceed what this member promised, or it stays outside;
-     * if this is the eldest, nobody else will.
+     * Reject a proposal because of a promise. The proposer must exceed the promised
+     * ballot, or this member would remain excluded. If this member is the oldest, no
+     * other member will do that, so it also retains the voter set to propose it itself.
      */
     private void refuse(VotingMessage.Propose propose) {
         PaxosVoting voting = this.voting;
@@ -316,7 +327,10 @@ final class Proposer implements VoterSetManager {
         }
     }
 
-    /** Who is thought to be here after a pause may have gone while it lasted. */
+    /**
+     * Detect a pause of this member. Members that appear to be present after a pause may
+     * have left during it.
+     */
     private void notePause() {
         Duration lease = this.times.duration();
         if (this.lastLook.isBefore(this.member.now().minus(lease))) {
@@ -340,7 +354,8 @@ final class Proposer implements VoterSetManager {
             String address = member.id().address();
             voters.put(address, (present == null) ? term : present.voters().getOrDefault(address, term));
         }
-        // of more than there are, those are gone that do not answer
+        // If more members are in the view than the given size, drop the voters that do
+        // not respond.
         List<String> silent = this.voting.without(this.lease.answering());
         voters.keySet().removeAll((members < voters.size()) ? silent : List.of());
         this.proposal = null;

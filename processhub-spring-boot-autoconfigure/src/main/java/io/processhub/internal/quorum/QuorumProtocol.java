@@ -17,8 +17,9 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's part in the quorum: how it votes, and what the votes of the others let it
- * do. Where no quorum is needed, it may do everything, and nobody votes.
+ * Entry point of the quorum protocol on one member. Combines the member's role as a voter
+ * with its role as a holder of a lease and grants, and dispatches messages to both. If
+ * the strategy requires no quorum, everything is permitted and no voting takes place.
  */
 public final class QuorumProtocol {
 
@@ -43,9 +44,10 @@ public final class QuorumProtocol {
     private final ReturnedVoters returned;
 
     /**
-     * The part of a member that has just come.
-     * @param highestEpoch no epoch is known to have been granted that is greater
-     * @param children of this member
+     * Create the protocol state of a member that has just started.
+     * @param highestEpoch supplies an upper bound of the epochs known to have been
+     * granted
+     * @param children the children of this member
      */
     public QuorumProtocol(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy,
             LongSupplier highestEpoch, ChildrenHere children) {
@@ -80,45 +82,46 @@ public final class QuorumProtocol {
         this.lease.releaseOutdated();
     }
 
-    /** What this member has granted as a voter. */
+    /** Return the grants that this member has made as a voter. */
     public GrantTable table() {
         return this.table;
     }
 
-    /** Who votes. */
+    /** Return this member's view of the voter set. */
     public Voting voting() {
         return this.voting;
     }
 
-    /** Until when this member may run what it holds. */
+    /** Return the lease, which determines until when this member may run its children. */
     public Lease lease() {
         return this.lease;
     }
 
-    /** For which children it may. */
+    /** Return the grants, which determine the children that this member may run. */
     public Grants grants() {
         return this.grants;
     }
 
-    /** Whether it may run any. */
+    /** Return the status, which determines whether this member may run any children. */
     public QuorumStatus quorums() {
         return this.quorums;
     }
 
-    /** From now on it asks for the lease, if it takes one. */
+    /** Start renewing the lease, if the strategy requires a quorum. */
     public void begin() {
         if (this.voting.isRequired()) {
             beat();
         }
     }
 
-    /** Asks for the next piece of the lease, again and again. */
+    /** Run the periodic checks, renew the lease, and schedule the next run. */
     private void beat() {
         this.member.later(this.lease.interval(), this::beat);
-        // who votes may be a question to a strategy; the lease is not
-        this.member.survive("it could not be judged whether this member votes", this.voting::read);
-        this.member.survive("the electorate could not be looked at", this.chair::look);
-        this.member.survive("it could not be judged whether lost voters are back", this.returned::look);
+        // These steps may call a strategy, whose failure must not prevent the lease
+        // renewal.
+        this.member.survive("Failed to check whether this member may vote", this.voting::read);
+        this.member.survive("Failed to update the voter set", this.chair::look);
+        this.member.survive("Failed to check whether lost voters have rejoined", this.returned::look);
         this.lease.beat();
         this.partition.look();
     }
@@ -146,7 +149,7 @@ public final class QuorumProtocol {
         }
     }
 
-    /** The arbiter has answered, or has not. */
+    /** Handle the arbiter's response, or the failure of the request. */
     public void receive(CoordinatorInput.Ruled answer) {
         if (this.chair instanceof Arbitration arbitration) {
             arbitration.receive(answer);
@@ -154,36 +157,35 @@ public final class QuorumProtocol {
     }
 
     /**
-     * Why the arbiter does not answer, as a clause; null if it does, or there is none.
-     * May be asked from any thread.
+     * Return a clause that describes why the arbiter is unreachable, or {@code null} if
+     * it is reachable or there is no arbiter. May be called from any thread.
      */
     public @Nullable String trouble() {
         return (this.chair instanceof Arbitration arbitration) ? arbitration.trouble() : null;
     }
 
     /**
-     * What to ask the arbiter when nothing runs here any more, so that whoever comes next
-     * need not wait. No signal may come after it.
+     * Return the request to send to the arbiter after all children have stopped, so that
+     * the next member to start does not have to wait. No input may be processed
+     * afterward.
      */
     public List<Effect> farewell() {
         return (this.chair instanceof Arbitration arbitration) ? arbitration.farewell() : List.of();
     }
 
-    /**
-     * A newcomer must know whose votes count, or it might found an electorate of its own.
-     */
+    /** Send the voter set to a joining member, which might otherwise create its own. */
     public void greet(String node) {
         this.chair.tell(node);
     }
 
-    /** A member will never act again, so it needs nothing any more. */
+    /** Release all grants of a member that is permanently down. */
     public void gone(MemberId member) {
         this.voter.gone(member);
     }
 
     /**
-     * The cluster has removed somebody, or let somebody in.
-     * @param gone whether those who were removed will never act again
+     * Handle members joining or leaving the cluster.
+     * @param gone whether removed members can be assumed to be permanently down
      */
     public void membersChanged(boolean gone) {
         if (gone) {
@@ -198,7 +200,8 @@ public final class QuorumProtocol {
     }
 
     /**
-     * Someone knows for sure how many members there are, which matters if anybody votes.
+     * Reset the voter set to a cluster size that an operator has declared. Has no effect
+     * if no member uses a quorum.
      */
     public void resize(int members) {
         if (this.voting.isRequired() || this.voting.hasHeardOfElectorate()) {
@@ -206,16 +209,17 @@ public final class QuorumProtocol {
         }
     }
 
-    /** Sends what this round of decisions has asked for. */
+    /** Send the requests that were collected in the current loop iteration. */
     public void flush() {
         this.grants.flush();
         this.lease.flush();
     }
 
     /**
-     * Whether most of the others have yet to agree that they need not wait for this
-     * member, and to read what it has granted: its own vote for that may be the last that
-     * is missing. Not if it needs no quorum itself, and has only heard of voters.
+     * Return whether this member should delay leaving, because a majority has not yet
+     * removed it from the voter set and read its grants. Its own vote may be the last one
+     * that the removal needs. Always {@code false} for a member that requires no quorum
+     * itself and has only learned of the voters from other members.
      */
     public boolean isNeeded() {
         VoterSet electorate = this.voting.electorate();

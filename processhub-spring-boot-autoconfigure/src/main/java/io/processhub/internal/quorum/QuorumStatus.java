@@ -15,26 +15,31 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this member may decide and run children: it may while its lease is valid, and
- * for a short grace after, in which children wait in {@code isActive()}. Where no quorum
- * is needed, it always may.
- *
+ * Determines whether this member has a quorum, and so may make decisions and run
+ * children. It has one while its lease is valid and for a short grace period afterward,
+ * during which children block in {@code isActive()}. If the strategy requires no quorum,
+ * as with the default {@code divergence}, the member may always run children.
  * <p>
- * <b>A member that has lost its quorum</b> says so when the grace is over, by the event
- * {@code QuorumLost}. From then on it refuses starts and stops, stops its children, and
- * decides nothing ({@code coordination.Reconciler}). It keeps their claims: when it has a
- * quorum again, it starts those that nobody has taken over. The default strategy,
- * {@code divergence}, needs no quorum.
+ * <b>A member that loses its quorum</b> publishes a {@code QuorumLost} event when the
+ * grace period ends. From then on it rejects starts and stops, stops its children, and
+ * makes no decisions (see {@code coordination.Reconciler}). It retains their claims. When
+ * it regains the quorum, it starts the children that no other member has taken over.
  */
 public final class QuorumStatus {
 
-    /** Leases for which a member that leaves waits for a quorum to agree to that. */
+    /**
+     * Number of leases for which a leaving member waits for a quorum to accept its
+     * removal.
+     */
     private static final int PATIENCE = 10;
 
-    /** Leases for which children stay suspended while all voters respond too late. */
+    /**
+     * Number of leases for which children stay suspended while all voters respond too
+     * late.
+     */
     private static final int MAX_SUSPENSION = 5;
 
-    /** Time after which a member that has never had a quorum says so. */
+    /** Time after which a member that has never had a quorum logs a warning. */
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private final LocalMember member;
@@ -67,7 +72,7 @@ public final class QuorumStatus {
 
     private volatile boolean refusing;
 
-    /** Members that must be together, as far as that is known before the first look. */
+    /** The quorum size to report before the first check. */
     private final int requiredAtFirst;
 
     QuorumStatus(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy, StrategyGuard guard,
@@ -82,7 +87,8 @@ public final class QuorumStatus {
     }
 
     /**
-     * Votes needed of some members, all if the strategy does not know: it must be safe.
+     * Return the quorum size for the given number of members. If the strategy fails, all
+     * members are required, which is the safe choice.
      */
     static int needed(PartitionToleranceStrategy strategy, StrategyGuard guard, int members) {
         Integer quorum = guard.ask(() -> strategy.quorum(members));
@@ -90,21 +96,24 @@ public final class QuorumStatus {
     }
 
     /**
-     * Whether starts are refused before the first quorum; they wait for it if the
-     * strategy does not know.
+     * Return whether starts are rejected before the first quorum. If the strategy fails,
+     * starts wait for the quorum.
      */
     private boolean startupConfirm() {
         return Boolean.TRUE.equals(this.guard.ask(this.strategy::startupConfirm));
     }
 
-    /** Whether there is none, so that nothing may be decided. */
+    /**
+     * Return whether a quorum is required but missing, so that no decisions may be made.
+     */
     public boolean isMissing() {
         return this.voting.isRequired() && !this.held;
     }
 
     /**
-     * Whether it has been missing for so long, since this member began to leave, that it
-     * should not wait for it: the others may need its vote to have one again.
+     * Return whether this member is leaving and has been without a quorum for so long
+     * that it should stop waiting. It waits at first because the other members may need
+     * its vote to regain their quorum.
      */
     public boolean isGivenUp() {
         Duration patience = this.times.duration().multipliedBy(PATIENCE);
@@ -112,17 +121,17 @@ public final class QuorumStatus {
         return isMissing() && !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(patience));
     }
 
-    /** Whether starts are to wait for the first quorum. */
+    /** Return whether starts should wait for the first quorum. */
     public boolean isAwaited() {
         return isMissing() && !this.everHeld && !startupConfirm();
     }
 
-    /** Whether starts and stops are refused. May be asked from any thread. */
+    /** Return whether starts and stops are rejected. May be called from any thread. */
     public boolean isRefusing() {
         return this.refusing;
     }
 
-    /** As of now. May be asked from any thread. */
+    /** Return the current status. May be called from any thread. */
     public Quorum published() {
         Quorum known = this.published;
         if (known != null) {
@@ -131,15 +140,16 @@ public final class QuorumStatus {
         return new Quorum(this.requiredAtFirst == 0, this.member.directory().members().size(), this.requiredAtFirst);
     }
 
-    /** What is answered for a child while the quorum is missing. */
+    /** Return the error to report for a child while the quorum is missing. */
     public ChildError refusal(ChildKey key) {
         Quorum quorum = published();
         return new ChildError.NoQuorum(key, quorum.visible(), quorum.required());
     }
 
     /**
-     * Compares with the lease; answers whether quorum was lost or gained. A member that
-     * slept gets the grace when it wakes: there may be news it has not read yet.
+     * Update the status from the lease. After a pause, the grace period starts when the
+     * member resumes, because it may have responses that it has not read yet.
+     * @return whether the quorum was lost or gained
      */
     public boolean look() {
         if (!this.voting.isRequired()) {
@@ -164,8 +174,8 @@ public final class QuorumStatus {
         }
         else if (!this.everHeld && !this.complained && !this.member.now().isBefore(this.missingSince.plus(LONG))) {
             this.complained = true;
-            this.member.warn("no quorum since this member came, and no children here until there is one: "
-                    + published().lack() + silent());
+            this.member.warn("No quorum has been reached since this member started: " + published().lack()
+            + ". No children will run on this member until there is a quorum." + silent());
         }
         return before != this.held;
     }
@@ -215,14 +225,17 @@ public final class QuorumStatus {
                 : new ProcessHubEvent.QuorumLost(now.visible(), now.required()));
         String silent = silent();
         if (!this.held && !silent.isEmpty()) {
-            this.member.note("the quorum was lost" + silent);
+            this.member.note("This member lost its quorum." + silent);
         }
     }
 
-    /** Who would have to be brought back, as the end of a sentence. */
+    /**
+     * Return a sentence that lists the unresponsive voters, to be appended to a log
+     * message, or an empty string if there are none.
+     */
     private String silent() {
         List<String> silent = this.voting.without(this.lease.answering());
-        return silent.isEmpty() ? "" : "; these voters do not answer: " + silent;
+        return silent.isEmpty() ? "" : " Unresponsive voters: " + silent;
     }
 
 }

@@ -18,13 +18,17 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Voters that have come back at other addresses, under the names that they had. Where
- * most voters did, those that are left are too few to agree to anything. But then nobody
- * can go on elsewhere either, so the electorate begins anew with those who are here.
+ * Recognizes voters that have rejoined with new addresses by their member names. If a
+ * majority of the voters has done so, the remaining voters are too few to accept any
+ * change. In that case no other side of a partition can have a quorum either, so the
+ * voter set is reset to the connected members.
  */
 final class ReturnedVoters {
 
-    /** Longer than any pause after which a member is still taken for the same. */
+    /**
+     * Longer than any pause that a member can survive without being removed from the
+     * cluster.
+     */
     private static final Duration PATIENCE = MembershipView.SILENCE;
 
     private final LocalMember member;
@@ -37,10 +41,12 @@ final class ReturnedVoters {
 
     private final VoterSetManager chair;
 
-    /** Names of members that were here, by their addresses. */
+    /** The member names of the voters that this member has seen, by address. */
     private final Map<String, String> names = new HashMap<>();
 
-    /** Names that two members had at the same time: they say nothing of either. */
+    /**
+     * Names that two members used at the same time, and that therefore identify neither.
+     */
     private final Set<String> shared = new HashSet<>();
 
     private @Nullable Instant since;
@@ -53,7 +59,10 @@ final class ReturnedVoters {
         this.chair = chair;
     }
 
-    /** To be called again and again. */
+    /**
+     * Reset the voter set if a majority of the voters has rejoined with new addresses.
+     * Must be called periodically.
+     */
     void look() {
         VoterSet present = this.voting.electorate();
         if (present == null || present.isRuled()) {
@@ -70,8 +79,8 @@ final class ReturnedVoters {
         }
         else if (!this.member.now().isBefore(first.plus(PATIENCE).plus(turn(here)))) {
             this.since = null;
-            this.member.warn("most voters have come back at other addresses, by their names: those who are here vote"
-                    + " from now on");
+            this.member.warn("A majority of voters rejoined with new addresses (matched by"
+            + " processhub.cluster.member-name). Resetting the voter set to the current members.");
             this.chair.resize(present.resizedTo());
         }
     }
@@ -87,16 +96,18 @@ final class ReturnedVoters {
             this.names.put(address, name);
             String other = seen.put(name, address);
             if (other != null && !other.equals(address) && this.shared.add(name)) {
-                this.member.warn("members " + other + " and " + address + " have the same name, '" + name
-                        + "' (processhub.cluster.member-name): nobody is known by it from now on");
+                this.member.warn("Members " + other + " and " + address + " have the same name '" + name
+                + "'. This name will no longer be used to recognize rejoining voters."
+                + " Give each member a unique processhub.cluster.member-name.");
             }
         }
         this.names.keySet().removeIf((address) -> !present.voters().containsKey(address));
     }
 
     /**
-     * Whether nobody can act by the votes of an electorate any more: most voters are
-     * gone, as others have their names or addresses, and the rest is here.
+     * Return whether a voter set can no longer form a quorum anywhere: too many of its
+     * voters are known to be down, because other members have their names or addresses,
+     * and all the remaining voters are connected.
      */
     private boolean isOver(VoterSet present, List<Member> here) {
         Set<String> addresses = here.stream().map((member) -> member.id().address()).collect(Collectors.toSet());
@@ -115,14 +126,20 @@ final class ReturnedVoters {
                 && lost.stream().allMatch((address) -> returned.contains(this.names.getOrDefault(address, "?")));
     }
 
-    /** Whether a member is where a voter was, and does not vote in its place yet. */
+    /**
+     * Return whether a member has the address of a voter but does not vote in its place
+     * yet.
+     */
     private boolean hasForgotten(VoterSet present, MemberId member) {
         Term letIn = present.admission(member);
         return letIn != null && !present.hasLetIn(member) && !member.equals(this.member.self())
                 && !this.lease.hasConfirmed(member, letIn);
     }
 
-    /** Several may see it, and one is to act. */
+    /**
+     * Return this member's additional delay. Several members may detect the condition,
+     * but only one should act.
+     */
     private Duration turn(List<Member> here) {
         return this.times.duration().multipliedBy(2L * here.indexOf(this.member.directory().self()));
     }

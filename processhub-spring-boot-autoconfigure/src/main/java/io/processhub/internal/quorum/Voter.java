@@ -10,7 +10,7 @@ import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 
-/** Votes on what other members, and this one, ask for. */
+/** Votes on the lease and grant requests of all members, including this one. */
 final class Voter {
 
     private final LocalMember member;
@@ -59,7 +59,7 @@ final class Voter {
         this.table.withdraw(withdrawal);
     }
 
-    /** A member will never act again, so it needs nothing any more. */
+    /** Release all grants of a member that is permanently down. */
     void gone(MemberId member) {
         this.table.gone(member);
     }

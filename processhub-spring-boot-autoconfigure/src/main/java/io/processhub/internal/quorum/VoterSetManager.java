@@ -3,26 +3,24 @@ package io.processhub.internal.quorum;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 
-/** Sees to it that those vote who are here. */
+/** Keeps the voter set in line with the members that are connected. */
 interface VoterSetManager {
 
-    /** Whether something is to be changed; to be called again and again. */
+    /** Change the voter set if necessary. Must be called periodically. */
     void look();
 
-    /**
-     * A newcomer must know whose votes count, or it might found an electorate of its own.
-     */
+    /** Send the voter set to a joining member, which might otherwise create its own. */
     void tell(String node);
 
-    /** Someone knows for sure how many members there are. */
+    /** Reset the voter set to a cluster size that is known for certain. */
     void resize(int members);
 
-    /** Somebody has told who votes. */
+    /** Handle a voter set that another member proposes or announces. */
     void receive(VotingMessage.Propose propose);
 
-    /** A ballot was begun by another member. */
+    /** Record a ballot that another member has started. */
     default void heardOf(Term promised) {
-        // where an arbiter decides, nobody asks the others
+        // There are no ballots under an arbiter.
     }
 
     default void receive(VotingMessage.Prepare prepare) {

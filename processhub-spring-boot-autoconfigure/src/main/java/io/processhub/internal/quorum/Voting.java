@@ -11,7 +11,7 @@ import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
-/** What this member knows of those who vote, and whether it is one of them. */
+/** This member's view of the voter set, and whether this member may vote. */
 public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
 
     private final LocalMember member;
@@ -27,8 +27,8 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     private String noted = "";
 
     /**
-     * What a member knows that has just come: nothing.
-     * @param required whether it takes a quorum to run children
+     * Create an instance that does not know a voter set yet.
+     * @param required whether running children requires a quorum
      */
     Voting(LocalMember member, boolean required) {
         this.member = member;
@@ -39,7 +39,7 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return this.member;
     }
 
-    /** Whether it takes a quorum to run children. */
+    /** Return whether running children requires a quorum. */
     public boolean isRequired() {
         return this.required;
     }
@@ -52,17 +52,17 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return (this.electorate == null) ? Term.NONE : this.electorate.term();
     }
 
-    /** Every epoch granted is greater. */
+    /** Return the epoch floor, which every granted epoch must exceed. */
     long floor() {
         return (this.electorate == null) ? 0 : this.electorate.floor();
     }
 
-    /** When this member heard of the present electorate. */
+    /** Return when this member adopted the current voter set. */
     Instant adoptedAt() {
         return this.adoptedAt;
     }
 
-    /** Voters that are here, this member too. */
+    /** Return the connected voters, including this member if it is a voter. */
     List<Member> voters() {
         VoterSet present = this.electorate;
         return (present == null) ? List.of()
@@ -70,19 +70,22 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     }
 
     /**
-     * Whether there is an electorate for all that this member has heard, also if it does
-     * not know which: whoever meets only it must not found another one.
+     * Return whether this member knows that a voter set exists, even if it has not
+     * received the set. A member that can reach only this one must not create another
+     * set.
      */
     public boolean hasHeardOfElectorate() {
         return this.electorate != null || this.missed;
     }
 
-    /** There is an electorate, and this member has yet to hear which. */
+    /**
+     * Record that a voter set exists, although this member may not have received it yet.
+     */
     public void missElectorate() {
         this.missed = true;
     }
 
-    /** Addresses of voters beside these. */
+    /** Return the addresses of all voters except the given ones. */
     List<String> without(List<String> some) {
         List<String> others = (this.electorate == null) ? new ArrayList<>()
                 : new ArrayList<>(this.electorate.voters().keySet());
@@ -95,9 +98,11 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         this.adoptedAt = this.member.now();
     }
 
-    /** Terms follow each other in which the same members vote. */
+    /**
+     * Log the voter set if it has changed. Consecutive terms can have the same voters.
+     */
     void note(VoterSet later) {
-        String voters = later.voters().isEmpty() ? "The voter set is empty, because all previous members have left."
+        String voters = later.voters().isEmpty() ? "Starting with a new voter set: all previous members have shut down."
                 : text(later);
         if (!voters.equals(this.noted)) {
             this.noted = voters;
@@ -106,29 +111,28 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     }
 
     private String text(VoterSet later) {
-        String votes = mayVote() ? "this member votes" : "this member learns what they have granted";
-        return "voters are " + String.join(", ", later.voters().keySet()) + ", " + later.quorum()
-                + " of them are a quorum; "
-                + (later.hasVoter(this.member.self()) ? votes : "this member does not vote");
+        String votes = mayVote() ? "This member is an active voter." : "This member is joining as a voter.";
+        return "Voters are [" + String.join(", ", later.voters().keySet()) + "] with a quorum of " + later.quorum() + ". "
+        + (later.hasVoter(this.member.self()) ? votes : "This member is not currently a voter.");
     }
 
-    /** Whether the votes of this member count. */
+    /** Return whether this member's votes count. */
     abstract boolean mayVote();
 
     /**
-     * Whether this member knows of something later: whoever asks has to be told, or this
-     * member would stay outside for ever.
+     * Return whether this member knows of a term later than the given one. The requester
+     * must be informed, or this member would be excluded from voting indefinitely.
      */
     abstract boolean isBeyond(Term asked);
 
     abstract VotingMessage.Stand stand(Term asked);
 
-    /** Takes over a later electorate, unless something forbids it; whether it did. */
+    /**
+     * Adopt a later voter set if that is permitted, and return whether it was adopted.
+     */
     abstract boolean adopt(@Nullable VoterSet later, boolean forced);
 
-    /**
-     * Learns what the others have granted, if it has to; to be called again and again.
-     */
+    /** Read the grants of the other voters if necessary. Must be called periodically. */
     abstract void read();
 
     abstract void receive(VotingMessage.TableAnswer answer);

@@ -94,7 +94,7 @@ class LapsedLeaseTest {
         assertThat(early.take(Effect.Warning.class)).isEmpty();
         early.tickAfter(Duration.ofSeconds(1));
         assertThat(early.take(Effect.Warning.class)).singleElement()
-            .satisfies((warning) -> assertThat(warning.what()).startsWith("no quorum since this member came")
+            .satisfies((warning) -> assertThat(warning.what()).startsWith("No quorum has been reached since")
                 .contains("1 of the 2 voting members"));
         early.tickAfter(Duration.ofHours(1));
         assertThat(early.take(Effect.Warning.class)).isEmpty();

@@ -241,7 +241,7 @@ class HubMetersTest {
         // moves are told together, a moment later
         await().atMost(Duration.ofSeconds(30))
             .untilAsserted(() -> assertThat(log).contains("child key-doomed stays down, ", "move child key-kept to ",
-                    ": quorum, ", "the quorum was lost; these voters do not answer: [127.0.0.1:",
+                    ": quorum, ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
                     "member " + alone + " is gone: ", "member " + alone + " left",
                     "Children moved from " + alone + " (lost) to ", "member " + alone + " joined",
                     "drain " + alone + ", as asked by the application",

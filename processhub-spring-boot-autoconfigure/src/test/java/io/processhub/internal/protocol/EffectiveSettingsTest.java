@@ -58,7 +58,7 @@ class EffectiveSettingsTest {
     @Test
     void whoDoesNotHaveItsStrategyGoesByItsOwnAndSaysSo() {
         assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
-            .anySatisfy((warning) -> assertThat(warning).contains("goes by its own", "there is no strategy bean of b"));
+            .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings", "there is no strategy bean of b"));
         assertThat(this.agreement.strategies()).isSameAs(this.own);
     }
 

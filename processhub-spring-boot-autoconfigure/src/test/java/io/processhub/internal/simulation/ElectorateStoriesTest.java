@@ -214,9 +214,9 @@ class ElectorateStoriesTest {
     @Test
     void whereNotAllMayVoteThereIsAWarning() {
         Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
-        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
+        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members are voters"));
         stage.join();
-        assertThat(stage.simulation().trace()).filteredOn((line) -> line.contains("only 3 of 4 members vote"))
+        assertThat(stage.simulation().trace()).filteredOn((line) -> line.contains("Only 3 of 4 members are voters"))
             .hasSize(1);
     }
 
@@ -225,7 +225,7 @@ class ElectorateStoriesTest {
         Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         stage.simulation().kill(stage.c());
         stage.join();
-        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members vote"));
+        assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members are voters"));
     }
 
     /** One member, which votes alone, and runs a child. */
