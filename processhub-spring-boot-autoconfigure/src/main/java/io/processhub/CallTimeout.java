@@ -7,15 +7,19 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * How long calls by {@link ProcessHubOperations#client} wait for their answer: on an
- * interface for all its methods, on a method for this one.
+ * Sets the timeout of calls that are made through a {@linkplain
+ * ProcessHubOperations#client(Class, String) client}. On an interface, it applies to all
+ * methods. On a method, it applies to that method and takes precedence.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface CallTimeout {
 
-    /** A duration as in {@code application.yml}, such as {@code 2s} or {@code 250ms}. */
+    /**
+     * The timeout, in the duration format of {@code application.yml}.
+     * @return a duration such as {@code 2s} or {@code 250ms}
+     */
     String value();
 
 }

@@ -4,38 +4,64 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A change of a hub's members, to be planned before it is made. */
+/**
+ * A hypothetical change to the members of a hub. Pass it to {@link
+ * ProcessHubOperations#plan} to find out which children would move.
+ */
 public sealed interface Change {
 
     /**
-     * The members there would be, eldest first.
-     * @throws IllegalArgumentException if the change does not fit the members there are
+     * Return the members that the hub would have after this change.
+     * @param members the current members, oldest first
+     * @return the resulting members, oldest first
+     * @throws IllegalArgumentException if the change refers to an unknown member, or adds
+     * a member whose address is already in use
      */
     List<Member> applyTo(List<Member> members);
 
-    /** A member joins that listens on {@code name}, with weight 1. */
+    /**
+     * Create a change in which a member with weight 1 joins.
+     * @param name the address that the member will listen on, as {@code host:port}
+     * @return the change
+     */
     static Change join(String name) {
         return new Join(name, 1);
     }
 
-    /** A member leaves, in whatever way. */
+    /**
+     * Create a change in which a member leaves, either gracefully or by crashing.
+     * @param member the member that leaves
+     * @return the change
+     */
     static Change leave(MemberId member) {
         return new Leave(member);
     }
 
-    /** A member gets another weight. */
+    /**
+     * Create a change in which a member gets a different weight.
+     * @param member the member whose weight changes
+     * @param weight the new weight; greater than 0 and at most 1000
+     * @return the change
+     * @throws IllegalArgumentException if the weight is out of range
+     */
     static Change weight(MemberId member, double weight) {
         return new Weight(member, weight);
     }
 
     /**
-     * A member joins.
+     * A change in which a member joins.
      *
-     * @param name address it will listen on, {@code host:port}
-     * @param weight share of the children it is to take; more than 0
+     * @param name the address that the member will listen on, as {@code host:port}
+     * @param weight the member's relative share of the children; greater than 0 and at
+     * most 1000
      */
     record Join(String name, double weight) implements Change {
 
+        /**
+         * Create a join.
+         * @throws IllegalArgumentException if the name is blank or the weight is out of
+         * range
+         */
         public Join {
             joining(name, weight);
         }
@@ -48,7 +74,7 @@ public sealed interface Change {
         public List<Member> applyTo(List<Member> members) {
             if (members.stream().anyMatch((member) -> member.name().equals(this.name))) {
                 throw new IllegalArgumentException(
-                        "join: " + this.name + " (expected: an address of which no member is here)");
+                        "join: " + this.name + " (expected: an address that no current member uses)");
             }
             List<Member> after = new ArrayList<>(members);
             after.add(joining(this.name, this.weight));
@@ -57,7 +83,11 @@ public sealed interface Change {
 
     }
 
-    /** A member leaves. */
+    /**
+     * A change in which a member leaves.
+     *
+     * @param member the member that leaves
+     */
     record Leave(MemberId member) implements Change {
 
         @Override
@@ -69,12 +99,18 @@ public sealed interface Change {
     }
 
     /**
-     * A member gets another weight.
+     * A change in which a member gets a different weight.
      *
-     * @param weight share of the children it is to take; more than 0
+     * @param member the member whose weight changes
+     * @param weight the member's relative share of the children; greater than 0 and at
+     * most 1000
      */
     record Weight(MemberId member, double weight) implements Change {
 
+        /**
+         * Create a weight change.
+         * @throws IllegalArgumentException if the weight is out of range
+         */
         public Weight {
             Join.joining(member.value(), weight);
         }

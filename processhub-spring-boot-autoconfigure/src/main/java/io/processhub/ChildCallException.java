@@ -2,7 +2,7 @@ package io.processhub;
 
 import org.jspecify.annotations.Nullable;
 
-/** A call to a child brought no answer. */
+/** Thrown when a call to a child fails. The {@link #reason()} identifies the cause. */
 public class ChildCallException extends ProcessHubException {
 
     private static final long serialVersionUID = 1L;
@@ -13,33 +13,42 @@ public class ChildCallException extends ProcessHubException {
 
     private final @Nullable String thrown;
 
-    /** Why there is no answer. */
+    /** The reason why a call failed. */
     public enum Reason {
 
-        /** There is no such child, or no replica of it any more where that was asked. */
+        /**
+         * The child does not exist, or the member that was called no longer has a replica
+         * of it.
+         */
         UNKNOWN_CHILD,
 
-        /** The child failed too often and stays down until someone acts. */
+        /**
+         * The child is parked: it failed too often and stays down until it is restarted
+         * manually or moves to another member.
+         */
         PARKED,
 
-        /** The child's type does not understand the call. */
+        /** The child's type does not support the call. */
         NOT_SUPPORTED,
 
-        /** Arguments or reply cannot travel as JSON, or are too large to. */
+        /**
+         * An argument or the reply cannot be converted to or from JSON, or exceeds {@code
+         * processhub.max-message-size}.
+         */
         NOT_SERIALIZABLE,
 
-        /** The child threw; see {@link ChildCallException#thrown()}. */
+        /** The child threw an exception. See {@link ChildCallException#thrown()}. */
         CHILD_THREW,
 
         /**
-         * The child was stopped while it was at it; the call was carried out in part, or
-         * wholly.
+         * The child was stopped during the call. The call may have been executed
+         * partially or completely.
          */
         CHILD_STOPPED,
 
         /**
-         * The member that the call was handed to has gone; the call was carried out or
-         * not.
+         * The member that the call was sent to has left the cluster. The outcome is
+         * unknown: the call may or may not have been executed.
          */
         MEMBER_GONE,
 
@@ -49,20 +58,27 @@ public class ChildCallException extends ProcessHubException {
          */
         NO_QUORUM,
 
-        /** No answer in time; the message says how far the call got. */
+        /**
+         * No response arrived within the timeout. The exception message states how far
+         * the call progressed.
+         */
         TIMED_OUT,
 
         /**
-         * The child cannot take the call, which was not executed: a queue is full, or the
-         * child is itself waiting for the caller (a deadlock).
+         * The child cannot accept the call, which was not executed: a queue is full, or
+         * the child is itself waiting for the caller (a deadlock).
          */
         OVERLOADED
 
     }
 
     /**
-     * A failed call.
-     * @param thrown class name of what the child threw, null if it threw nothing
+     * Create an exception for a failed call.
+     * @param key the ID of the child that was called
+     * @param reason the reason why the call failed
+     * @param message the detail message
+     * @param thrown the class name of the exception that the child threw, or {@code null}
+     * if it threw none
      */
     public ChildCallException(ChildKey key, Reason reason, String message, @Nullable String thrown) {
         super(message);
@@ -71,15 +87,26 @@ public class ChildCallException extends ProcessHubException {
         this.thrown = thrown;
     }
 
+    /**
+     * Return the ID of the child that was called.
+     * @return the child ID
+     */
     public ChildKey key() {
         return this.key;
     }
 
+    /**
+     * Return the reason why the call failed.
+     * @return the reason
+     */
     public Reason reason() {
         return this.reason;
     }
 
-    /** Class name of what the child threw, null if it threw nothing. */
+    /**
+     * Return the class name of the exception that the child threw.
+     * @return the class name, or {@code null} if the child threw no exception
+     */
     public @Nullable String thrown() {
         return this.thrown;
     }

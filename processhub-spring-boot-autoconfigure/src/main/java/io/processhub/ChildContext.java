@@ -6,64 +6,102 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one incarnation of a child knows of itself. May be used from any thread.
+ * Gives an incarnation of a child access to its ID, arguments and status, and lets it
+ * save checkpoints. An incarnation is one run of a child on one member. The context may
+ * be used from any thread.
+ * <p>
+ * The context is passed to {@link ChildProcess#run}, and can also be a parameter of the
+ * child's constructor or bean method. During construction, only {@link #key()}, {@link
+ * #args()} and {@link #metadata()} are available.
  *
- * @param <A> type of the arguments
+ * @param <A> the type of the child's arguments
  */
 public interface ChildContext<A extends @Nullable Object> {
 
+    /**
+     * Return the ID of this child.
+     * @return the child ID
+     */
     ChildKey key();
 
-    /** Arguments of the spec. */
+    /**
+     * Return the arguments from the child's spec.
+     * @return the arguments, or {@code null} if the child takes none
+     */
     A args();
 
+    /**
+     * Return the metadata that the child's spec had when this incarnation started.
+     * @return the metadata
+     */
     Map<String, String> metadata();
 
     /**
-     * Fencing number of the claim this incarnation runs under. Every later claim of the
-     * same child has a greater one, so a store that refuses smaller epochs is safe from
-     * an incarnation that should be gone. Grows when a replica that stands by becomes
-     * active; ask for it after {@link #role()} then.
+     * Return the epoch of the claim under which this incarnation runs, for use as a
+     * fencing token. Every later claim for the same child has a greater epoch, so a store
+     * that rejects smaller epochs is safe from an incarnation that has been replaced.
+     * <p>
+     * The epoch increases when a standby is promoted. With replicas, therefore read it
+     * after {@link #role()}.
+     * @return the current epoch
      */
     long epoch();
 
-    /** Which start on this member this is under the same epoch, from 1. */
+    /**
+     * Return the number of this incarnation, which counts the starts on this member under
+     * the same epoch.
+     * @return the incarnation number, starting at 1
+     */
     int incarnation();
 
     /**
-     * What this replica is to the others: may change while it runs. Only the active one
-     * does the work.
+     * Return the role of this replica. The role may change while the child runs, and only
+     * an active replica should do the work.
+     * @return the current role
      */
     Role role();
 
-    /** The member it runs on. */
+    /**
+     * Return the member on which this incarnation runs.
+     * @return the ID of the local member
+     */
     MemberId member();
 
     /**
-     * Whether it may go on: false once it has to stop. Ask before everything that must
-     * not happen twice, and for {@link #role()} as well if there are replicas that stand
-     * by: they may go on too.
+     * Return whether this child may continue working. Becomes {@code false} when a stop
+     * is requested, the child loses its claim, or the member's lease expires. Check it
+     * before every action that must not happen twice.
+     * <p>
+     * This method also returns {@code true} for a standby, so a child with standby
+     * replicas must check {@link #role()} as well.
+     * @return {@code true} if the child may continue, {@code false} if it must stop
      */
     boolean isActive();
 
     /**
-     * Keeps a state from which the next incarnation begins after a crash, a restart or a
-     * takeover: it is given to {@link Handover#importState}. The state is written down at
-     * once, so it may be changed afterwards; it reaches the cluster, and there a backup,
-     * a little later, on another thread. The end of this incarnation waits for it, for at
-     * most {@code processhub.migration.hot-swap.handover-data-wait}; a warning in the log
-     * names a child whose last state was not written by then. Of several states in quick
-     * succession only the newest is sent. If the child may not act any more, the state
-     * counts only if it goes on on this member: a later claim keeps its own.
-     * @throws ChildStateException if the child is no {@link Handover}, or the state
-     * cannot be serialised or is larger than {@code processhub.max-state-size}; the last
-     * good checkpoint stays
+     * Save a checkpoint from which the next incarnation resumes after a crash, restart or
+     * takeover. That incarnation receives it through {@link Handover#importState}.
+     * <p>
+     * The state is serialized immediately, so the caller may modify it afterwards. It is
+     * then stored and backed up in the cluster asynchronously. If several checkpoints are
+     * saved in quick succession, only the latest is sent. When this incarnation ends, the
+     * hub waits up to {@code processhub.migration.hot-swap.handover-data-wait} for the
+     * last checkpoint to be stored, and logs a warning if it has not been stored by then.
+     * <p>
+     * A checkpoint that is saved after the child has become inactive takes effect only if
+     * the child resumes on this member. It never overwrites the state of a later claim.
+     * @param state the state to save
+     * @throws ChildStateException if the child does not implement {@link Handover}, or if
+     * the state cannot be serialized or exceeds {@code processhub.max-state-size}; the
+     * last valid checkpoint is retained
      */
     void checkpoint(Object state);
 
     /**
-     * Sleeps.
-     * @throws InterruptedException if the child has to stop; let it pass or return
+     * Sleep for the given duration, or until the child has to stop.
+     * @param duration the time to sleep
+     * @throws InterruptedException if the child has to stop; let it propagate, or return
+     * from {@link ChildProcess#run run}
      */
     void sleep(Duration duration) throws InterruptedException;
 

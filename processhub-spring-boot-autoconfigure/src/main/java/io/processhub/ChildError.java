@@ -2,40 +2,68 @@ package io.processhub;
 
 import java.util.List;
 
-/** Why one child of a call was not started or stopped. */
+/**
+ * Describes why a start, stop or update failed for one child.
+ *
+ * @see StartResult#errors()
+ * @see StopResult#errors()
+ * @see UpdateResult#errors()
+ */
 public sealed interface ChildError {
 
+    /**
+     * Return the ID of the affected child.
+     * @return the child ID
+     */
     ChildKey key();
 
-    /** Sentence for people: names the child, what is wrong, and what to do about it. */
+    /**
+     * Return a human-readable message that names the child, the problem and, where
+     * possible, a remedy.
+     * @return the message
+     */
     String message();
 
-    /** A child of this name exists already; {@code holders} may run it. */
+    /**
+     * A child with this ID already exists.
+     *
+     * @param key the child ID
+     * @param holders the claims of the existing child; empty if no member holds it
+     */
     record AlreadyExists(ChildKey key, List<Claim> holders) implements ChildError {
 
+        /** Create an error with an unmodifiable copy of the claims. */
         public AlreadyExists {
             holders = List.copyOf(holders);
         }
 
         @Override
         public String message() {
-            return "child '" + this.key + "' exists already, " + (this.holders.isEmpty() ? "on no member at the moment"
+            return "child '" + this.key + "' already exists, " + (this.holders.isEmpty() ? "but is not assigned to a member"
                     : "on " + String.join(", ", this.holders.stream().map((claim) -> claim.member().value()).toList()));
         }
 
     }
 
-    /** The same name stands more than once in the call; the first one was started. */
+    /**
+     * The ID occurs more than once in the request. Only the first occurrence is used.
+     *
+     * @param key the child ID
+     */
     record Duplicate(ChildKey key) implements ChildError {
 
         @Override
         public String message() {
-            return "child '" + this.key + "' stands more than once in the call; the first one counts";
+            return "child '" + this.key + "' occurs more than once in the request; only the first is used";
         }
 
     }
 
-    /** No child of this name exists. */
+    /**
+     * No child with this ID exists.
+     *
+     * @param key the child ID
+     */
     record NotFound(ChildKey key) implements ChildError {
 
         @Override
@@ -45,9 +73,16 @@ public sealed interface ChildError {
 
     }
 
-    /** No member knows the child type. */
+    /**
+     * No member has the child's type.
+     *
+     * @param key the child ID
+     * @param type the requested child type
+     * @param known the child types that are available
+     */
     record UnknownType(ChildKey key, String type, List<String> known) implements ChildError {
 
+        /** Create an error with an unmodifiable copy of the known types. */
         public UnknownType {
             known = List.copyOf(known);
         }
@@ -62,39 +97,63 @@ public sealed interface ChildError {
 
     }
 
-    /** The arguments do not fit the child type. */
+    /**
+     * The arguments are not valid for the child's type.
+     *
+     * @param key the child ID
+     * @param detail a description of the problem
+     */
     record InvalidArgs(ChildKey key, String detail) implements ChildError {
 
         @Override
         public String message() {
-            return "args of child '" + this.key + "': " + this.detail;
+            return "invalid arguments for child '" + this.key + "': " + this.detail;
         }
 
     }
 
-    /** No answer in time; what was asked may still happen. */
+    /**
+     * No response arrived within the timeout. The outcome is unknown: the operation may
+     * still take effect.
+     *
+     * @param key the child ID
+     * @param waitedFor a description of the members or the component that did not respond
+     * @see ProcessHubOperations#find
+     */
     record TimedOut(ChildKey key, String waitedFor) implements ChildError {
 
         @Override
         public String message() {
-            return "child '" + this.key + "': no answer in time from " + this.waitedFor
-                    + "; what was asked may still happen, look again with find";
+            return "child '" + this.key + "': timed out waiting for " + this.waitedFor
+                    + "; the operation may still take effect, so check the outcome with find()";
         }
 
     }
 
-    /** Not enough members are together to decide; see {@link NoQuorumException}. */
+    /**
+     * The operation failed because the member has no quorum.
+     *
+     * @param key the child ID
+     * @param visible the number of voters that the member can reach, including itself
+     * @param required the number of voters that form a quorum
+     * @see NoQuorumException
+     */
     record NoQuorum(ChildKey key, int visible, int required) implements ChildError {
 
         @Override
         public String message() {
             return "child '" + this.key + "': no quorum, " + new Quorum(false, this.visible, this.required).lack()
-                    + "; try again when the network works";
+                    + "; retry when the quorum is restored";
         }
 
     }
 
-    /** The durable store did not take it; nothing was changed. */
+    /**
+     * The durable store did not accept the write. Nothing was changed.
+     *
+     * @param key the child ID
+     * @param reason a description of the failure
+     */
     record NotStored(ChildKey key, String reason) implements ChildError {
 
         @Override
@@ -104,7 +163,12 @@ public sealed interface ChildError {
 
     }
 
-    /** The hub cannot do it now. */
+    /**
+     * The hub rejected the operation for a reason that no other error type covers.
+     *
+     * @param key the child ID
+     * @param reason a description of why the operation was rejected
+     */
     record Refused(ChildKey key, String reason) implements ChildError {
 
         @Override

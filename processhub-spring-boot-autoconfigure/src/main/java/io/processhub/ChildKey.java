@@ -1,15 +1,20 @@
 package io.processhub;
 
 /**
- * Id of a child, unique in its hub.
+ * The ID of a child, which is unique within its hub.
  *
- * @param value 1 to {@value #MAX_LENGTH} characters, not blank
+ * @param value the ID as text; not blank, and at most {@value #MAX_LENGTH} characters
  */
 public record ChildKey(String value) implements Comparable<ChildKey> {
 
-    /** Longest key in characters. */
+    /** The maximum length of an ID, in characters. */
     public static final int MAX_LENGTH = 512;
 
+    /**
+     * Create a key.
+     * @throws IllegalArgumentException if the value is blank or too long, or contains a
+     * NUL character or an unpaired surrogate
+     */
     public ChildKey {
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException("child id: " + (value == null ? "null" : "blank") + " (expected: 1 to "
@@ -22,14 +27,19 @@ public record ChildKey(String value) implements Comparable<ChildKey> {
         Values.requireWellFormed("child id", value);
     }
 
+    /**
+     * Create a key for the given ID.
+     * @param value the child ID
+     * @return the key
+     * @throws IllegalArgumentException if the value is blank or too long, or contains a
+     * NUL character or an unpaired surrogate
+     */
     public static ChildKey of(String value) {
         return new ChildKey(value);
     }
 
-    /**
-     * Written out because maps ask for it all the time: what a record comes with is made
-     * at run time, and was one eighth of what the hub's thread did.
-     */
+    // Implemented explicitly because map lookups call it constantly. The generated record
+    // method is linked at runtime and takes about an eighth of the event loop's time.
     @Override
     public boolean equals(Object other) {
         return other instanceof ChildKey key && this.value.equals(key.value);

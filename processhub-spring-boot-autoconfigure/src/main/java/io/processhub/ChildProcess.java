@@ -3,21 +3,26 @@ package io.processhub;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a child does. Implementations are annotated with {@link HubProcess}.
+ * The work of a child: a long-running task that the hub runs and supervises. Annotate the
+ * implementing class, or the bean method that returns it, with {@link HubProcess}.
  *
- * @param <A> type of its arguments, a record that JSON can carry; {@link Void} if it
- * takes none
+ * @param <A> the type of the child's arguments, typically a record that can be serialized
+ * as JSON, or {@link Void} if the child takes none
  */
 @FunctionalInterface
 public interface ChildProcess<A extends @Nullable Object> {
 
     /**
-     * Does the child's work until it is finished or stopped. Runs on a virtual thread of
-     * its own, which is interrupted when the child has to stop; an orderly stop or move
-     * first lets its I/O finish. Returning means completed, throwing means failed; what
-     * follows is up to the {@link RestartPolicy}.
-     * @param child what the child may know of itself
-     * @throws Exception whatever made it fail; it is logged and kept in the registry
+     * Do the child's work until it completes or is stopped. Returning counts as
+     * completion and throwing as failure, and the {@link RestartPolicy} determines what
+     * happens next.
+     * <p>
+     * This method runs on a dedicated thread, which is virtual unless {@link
+     * HubProcess#computes()} is set. The thread is interrupted when the child has to
+     * stop. An orderly stop or move first gives I/O in progress time to finish.
+     * @param child the context of this incarnation
+     * @throws Exception if the child fails; the failure is logged and recorded in the
+     * registry
      */
     void run(ChildContext<A> child) throws Exception;
 

@@ -6,56 +6,81 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Row of the registry: what should run, who may run it, how it fares. A row of a stopped
- * child stays for a while as a tombstone, so that late news cannot bring the child back.
+ * The registry record of a child: what should run, which members may run it, and its
+ * current status. The record of a stopped child remains for a while as a tombstone, so
+ * that delayed updates cannot revive the child.
  *
- * @param spec what should run; its arguments are {@link Json}
- * @param epoch last epoch granted for the child
- * @param version grows with every change of the row; older rows never replace newer ones
- * @param claims who may run it, in the order they were granted
- * @param startId number of the call that started it
- * @param removedAt when it was stopped, in milliseconds since 1970; 0 while it should run
- * @param revision grows with every change of the spec; 0 if it is as the child was
- * started
+ * @param spec the child's spec, with its arguments as {@link Json}
+ * @param epoch the latest epoch that was granted for the child
+ * @param version the version, which increases with every change to the record; an older
+ * record never replaces a newer one
+ * @param claims the claims of the members that may run the child, in the order in which
+ * they were granted
+ * @param startId the ID of the request that started the child
+ * @param removedAt the time at which the child was stopped, in milliseconds since
+ * 1970-01-01T00:00:00Z, or 0 if it should be running
+ * @param revision the revision of the spec, which increases with every update; 0 if the
+ * spec has not changed since the child was started
  */
 public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt,
         long revision) {
 
-    /** Row of a child whose spec was never changed. */
+    /**
+     * Create a record for a child whose spec has never been updated.
+     * @param spec the child's spec
+     * @param epoch the latest epoch that was granted for the child
+     * @param version the version of the record
+     * @param claims the claims, in the order in which they were granted
+     * @param startId the ID of the request that started the child
+     * @param removedAt the time at which the child was stopped, or 0
+     */
     public ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt) {
         this(spec, epoch, version, claims, startId, removedAt, 0);
     }
 
+    /** Create a record with an unmodifiable copy of the claims. */
     public ChildRecord {
         claims = List.copyOf(claims);
     }
 
+    /**
+     * Return the ID of the child.
+     * @return the child ID
+     */
     public ChildKey key() {
         return this.spec.key();
     }
 
-    /** Whether the child was stopped: it should run nowhere. */
+    /**
+     * Return whether the child has been stopped and should not run anywhere.
+     * @return {@code true} if this record is a tombstone
+     */
     public boolean isRemoved() {
         return this.removedAt != 0;
     }
 
     /**
-     * Whether nothing is left to be done for the child: it was stopped, and nobody holds
-     * a claim any more.
+     * Return whether the child has been stopped and all its claims have been released.
+     * @return {@code true} if the stop is complete
      */
     public boolean isSettled() {
         return isRemoved() && this.claims.isEmpty();
     }
 
     /**
-     * Whether it should run and nobody may run it at the moment: it waits for a member
-     * that can have it.
+     * Return whether the child should be running but is waiting for a member that can run
+     * it.
+     * @return {@code true} if the child has not been stopped and has no claims
      */
     public boolean isPending() {
         return !isRemoved() && this.claims.isEmpty();
     }
 
-    /** The claim of a member, null if it has none. */
+    /**
+     * Return the claim that the given member holds for this child.
+     * @param member the member ID
+     * @return the claim, or {@code null} if the member holds none
+     */
     public @Nullable Claim claimOf(MemberId member) {
         for (Claim claim : this.claims) {
             if (claim.member().equals(member)) {
@@ -65,7 +90,11 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
         return null;
     }
 
-    /** The replica that is active; the first one if several are. */
+    /**
+     * Return the claim of the active replica, or the first such claim if several replicas
+     * are active.
+     * @return the claim, or empty if no replica is active
+     */
     public Optional<Claim> active() {
         for (Claim claim : this.claims) {
             if (claim.role() == Role.ACTIVE) {
@@ -76,9 +105,11 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * Whether this row replaces another one of the same child. A total order, so that
-     * members that compare two rows always keep the same one: by epoch, then version,
-     * then removal, then start, then revision, then holders.
+     * Return whether this record supersedes another record of the same child. Records are
+     * compared by epoch, version, removal time, start ID, revision and claims, in that
+     * order. The order is total, so all members choose the same record.
+     * @param other another record of the same child
+     * @return {@code true} if this record is newer
      */
     public boolean isNewerThan(ChildRecord other) {
         if (this.epoch != other.epoch) {
@@ -100,9 +131,13 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     }
 
     /**
-     * This row, with the spec of another one of the same start if that was changed later:
-     * on the other side of a split, or before this row was restored from an older copy.
-     * It is newer than both then.
+     * Return this record with the spec of the given record, if that spec was updated more
+     * recently. This can be the case if the update was made on the other side of a
+     * network partition, or if this record was restored from an older copy. Both records
+     * must stem from the same start, and neither may be a tombstone.
+     * @param other another record of the same child
+     * @return a merged record that is newer than both, or this record if there is nothing
+     * to merge
      */
     public ChildRecord withLaterSpecOf(ChildRecord other) {
         boolean later = other.revision > this.revision && other.startId == this.startId && !isRemoved()

@@ -3,27 +3,31 @@ package io.processhub;
 import java.util.stream.Stream;
 
 /**
- * Says which children should run now: one for each row of a table, for example. The hub
- * asks beans of this type again and again, on one member at a time. It starts what is
- * missing, changes what differs (see {@link ProcessHubOperations#updateAll}), and stops
- * what is named no longer.
- *
+ * Supplies the children that should currently be running, for example one for each row of
+ * a table. The hub polls beans of this type periodically, on one member at a time. It
+ * starts missing children, {@linkplain ProcessHubOperations#updateAll updates} those
+ * whose spec has changed, and stops those that the source no longer returns.
  * <p>
- * A source owns the children that it names, and no others: each carries the name of the
- * source, which is that of its bean, in its {@link #METADATA}. Keep that name from one
- * version of the application to the next. Children that run already without a source
- * become its own when it names them.
+ * A source owns the children that it returns and does not affect any others. The hub
+ * stores the source's bean name in each child's metadata under {@link #METADATA}, so keep
+ * that name stable between versions of the application. If a source returns a child that
+ * is already running and has no source, the source adopts it.
+ *
+ * @see ProcessHubOperations#refresh()
  */
 @FunctionalInterface
 public interface ChildSource {
 
-    /** Metadata in which a child names its source. */
+    /** The metadata key that holds the name of a child's source. */
     String METADATA = "processhub.source";
 
     /**
-     * Specs of all children that should run now, each once. Called on a virtual thread,
-     * never twice at the same time. The stream is read at once, and closed.
-     * @throws Exception if nobody can tell at the moment; then everything stays as it is
+     * Return the specs of all children that should currently be running. This method is
+     * called on a virtual thread, and never concurrently with itself.
+     * @return a stream that contains each child once; the hub consumes it immediately and
+     * closes it
+     * @throws Exception if the children cannot be determined at the moment; the hub then
+     * leaves them unchanged
      */
     Stream<ChildSpec> children() throws Exception;
 

@@ -14,26 +14,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What should run: one child. Immutable; the methods named after a part answer a changed
- * copy.
+ * The description of a child: its ID, type, arguments and options. A spec is immutable,
+ * so methods such as {@link #tag(String)} return a modified copy.
  *
- * @param key id of the child
- * @param type child type, the value of {@link HubProcess}
- * @param args arguments: as the caller gave them, or {@link Json} in a spec read from the
- * registry
- * @param tags words to find it by, see {@link ProcessHubOperations#withTag}
- * @param metadata what the application wants to know of it; not interpreted
- * @param restart what follows a crash; the hub's policy if null
- * @param shutdown time it has to end after a stop request before it is reported as stuck;
- * more than 0
- * @param placement what it asks of the members that run it
+ * @param key the ID of the child
+ * @param type the child type, as declared by {@link HubProcess#value()}
+ * @param args the arguments as the caller supplied them, or as {@link Json} in a spec
+ * that was read from the registry
+ * @param tags the tags by which {@link ProcessHubOperations#withTag} finds the child
+ * @param metadata application-defined key-value pairs; the hub does not interpret the
+ * application's entries
+ * @param restart the restart policy, or {@code null} to use the hub's policy
+ * @param shutdown the grace period: the time that the child has to end after a stop
+ * request before it is reported as stuck; positive and at most 365 days
+ * @param placement the constraints on the members that may run the child
  */
 public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<String> tags,
         Map<String, String> metadata, @Nullable RestartPolicy restart, Duration shutdown, Placement placement) {
 
-    /** Time a child has to end after a stop request, unless its spec says otherwise. */
+    /** The default grace period, 5 seconds. */
     public static final Duration DEFAULT_SHUTDOWN = Duration.ofSeconds(5);
 
+    /**
+     * Create a spec with sorted, unmodifiable copies of the tags and metadata.
+     * @throws IllegalArgumentException if the type is blank, the grace period is out of
+     * range, or a tag or metadata value contains a NUL character or an unpaired surrogate
+     */
     public ChildSpec {
         if (type == null || type.isBlank()) {
             throw new IllegalArgumentException(
@@ -47,8 +53,14 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Child of a type known by name only; {@code args} is null, JSON, or anything that
-     * binds to its arguments.
+     * Create a spec for a child whose type is given by name.
+     * @param id the child ID
+     * @param type the child type, as declared by {@link HubProcess#value()}
+     * @param args the arguments: {@code null}, {@link Json}, or any object that can be
+     * bound to the type's arguments
+     * @return the spec
+     * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
+     * type is blank
      */
     public static ChildSpec of(String id, String type, @Nullable Object args) {
         return new ChildSpec(ChildKey.of(id), type, args, Set.of(), Map.of(), null, DEFAULT_SHUTDOWN,
@@ -56,15 +68,27 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Child of a type with arguments.
-     * @throws IllegalArgumentException if {@code type} has no {@link HubProcess}
-     * annotation
+     * Create a spec for a child that takes arguments.
+     * @param <A> the type of the arguments
+     * @param id the child ID
+     * @param type the class that implements the child
+     * @param args the arguments
+     * @return the spec
+     * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
+     * class is not annotated with {@link HubProcess}
      */
     public static <A> ChildSpec of(String id, Class<? extends ChildProcess<A>> type, A args) {
         return of(id, typeName(type), args);
     }
 
-    /** Child of a type that takes no arguments. */
+    /**
+     * Create a spec for a child that takes no arguments.
+     * @param id the child ID
+     * @param type the class that implements the child
+     * @return the spec
+     * @throws IllegalArgumentException if the ID is not a valid {@link ChildKey}, or the
+     * class is not annotated with {@link HubProcess}
+     */
     public static ChildSpec of(String id, Class<? extends ChildProcess<Void>> type) {
         return of(id, typeName(type), (Object) null);
     }
@@ -80,8 +104,9 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * The name of an annotation of the application that carries ours: the one that stands
-     * there or, if that is empty, its own value.
+     * Return the type name of an annotation that is meta-annotated with {@link
+     * HubProcess}: the value of the meta-annotation or, if that is empty, the
+     * annotation's own {@code value} attribute.
      */
     private static Optional<String> composedName(Annotation annotation) {
         HubProcess carried = annotation.annotationType().getAnnotation(HubProcess.class);
@@ -98,6 +123,11 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
         }
     }
 
+    /**
+     * Return a copy of this spec with an additional tag.
+     * @param tag the tag to add
+     * @return the modified copy
+     */
     public ChildSpec tag(String tag) {
         Set<String> more = new LinkedHashSet<>(this.tags);
         more.add(tag);
@@ -105,6 +135,12 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
                 this.placement);
     }
 
+    /**
+     * Return a copy of this spec with a metadata entry added or replaced.
+     * @param name the metadata key
+     * @param value the metadata value
+     * @return the modified copy
+     */
     public ChildSpec metadata(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.metadata);
         more.put(name, value);
@@ -112,23 +148,44 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
                 this.placement);
     }
 
+    /**
+     * Return a copy of this spec with the given arguments.
+     * @param args the arguments, or {@code null} for none
+     * @return the modified copy
+     */
     public ChildSpec args(@Nullable Object args) {
         return new ChildSpec(this.key, this.type, args, this.tags, this.metadata, this.restart, this.shutdown,
                 this.placement);
     }
 
+    /**
+     * Return a copy of this spec with its own restart policy.
+     * @param restart the policy to use instead of the hub's policy
+     * @return the modified copy
+     */
     public ChildSpec restart(RestartPolicy restart) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, restart, this.shutdown,
                 this.placement);
     }
 
+    /**
+     * Return a copy of this spec with the given grace period.
+     * @param shutdown the time that the child has to end after a stop request
+     * @return the modified copy
+     * @throws IllegalArgumentException if the duration is not positive or exceeds 365
+     * days
+     */
     public ChildSpec shutdown(Duration shutdown) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, this.restart, shutdown,
                 this.placement);
     }
 
     /**
-     * Only on members with this label; called more than once, with all of these labels.
+     * Return a copy of this spec whose child runs only on members with the given label.
+     * If several labels are required, a member must have all of them.
+     * @param name the label name
+     * @param value the label value
+     * @return the modified copy
      */
     public ChildSpec requireLabel(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.placement.labels());
@@ -137,19 +194,31 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Bound to members by their names, as the {@code guided} strategy wants it.
-     * @param members one for each copy
+     * Return a copy of this spec whose child is bound to the given members. This requires
+     * the {@code guided} distribution strategy.
+     * @param members the {@linkplain Member#name() member names}, one for each replica
+     * @return the modified copy
+     * @throws IllegalArgumentException if a name occurs more than once
      */
     public ChildSpec boundTo(List<String> members) {
         return placement(new Placement(this.placement.labels(), members));
     }
 
+    /**
+     * Return a copy of this spec with the given placement constraints.
+     * @param placement the constraints, which replace the current ones
+     * @return the modified copy
+     */
     public ChildSpec placement(Placement placement) {
         return new ChildSpec(this.key, this.type, this.args, this.tags, this.metadata, this.restart, this.shutdown,
                 placement);
     }
 
-    /** Reaches logs, so arguments and metadata are left out: they may hold secrets. */
+    /**
+     * Return a description that is safe to log. It omits the arguments and metadata,
+     * which may contain secrets.
+     * @return the ID, type and tags
+     */
     @Override
     public String toString() {
         return "ChildSpec[key=" + this.key + ", type=" + this.type + ", tags=" + this.tags + "]";

@@ -1,19 +1,23 @@
 package io.processhub;
 
 /**
- * Alters specs of children before each of their starts, on the member that starts them.
- * Beans of this type are asked in the order of their {@code @Order}, each on the child's
- * own thread with what the one before it has answered. The registry keeps the spec as it
- * was.
+ * Callback that modifies a child's spec before each start, on the member that starts the
+ * child. The registry retains the original spec, so a customizer can add values that must
+ * not be stored, such as passwords.
+ * <p>
+ * Beans of this type are called in {@code @Order} order on the child's own thread. Each
+ * receives the result of the previous one.
  */
 @FunctionalInterface
 public interface ChildSpecCustomizer {
 
     /**
-     * The spec to start with: the same child and type, with other arguments or metadata
-     * perhaps.
-     * @throws RuntimeException if the child must not start like this; that start has
-     * failed then
+     * Return the spec with which to start the child.
+     * @param spec the spec to customize
+     * @return a spec with the same ID and type, possibly with different arguments or
+     * metadata
+     * @throws RuntimeException if the child must not start with this spec; the start then
+     * counts as failed
      */
     ChildSpec customize(ChildSpec spec);
 

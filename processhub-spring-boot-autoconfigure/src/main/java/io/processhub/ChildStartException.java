@@ -2,7 +2,7 @@ package io.processhub;
 
 import java.io.Serial;
 
-/** At least one child of a start was not started. */
+/** Thrown by {@link StartResult#orThrow()} if at least one child could not be started. */
 public final class ChildStartException extends ProcessHubException {
 
     @Serial
@@ -10,12 +10,21 @@ public final class ChildStartException extends ProcessHubException {
 
     private final transient StartResult result;
 
+    /**
+     * Create an exception for a failed start.
+     * @param result the result that contains the errors
+     */
     public ChildStartException(StartResult result) {
         super(ErrorText.of("started", result.errors())
-                + (result.rolledBack() ? "; the others were stopped again" : ""));
+                + (result.rolledBack() ? "; the other children were rolled back" : ""));
         this.result = result;
     }
 
+    /**
+     * Return the complete result of the start. The result is not retained when this
+     * exception is serialized.
+     * @return the result
+     */
     public StartResult result() {
         return this.result;
     }

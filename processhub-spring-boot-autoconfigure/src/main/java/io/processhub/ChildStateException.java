@@ -4,7 +4,7 @@ import java.io.Serial;
 
 import org.jspecify.annotations.Nullable;
 
-/** The state of a child cannot be kept, handed over or taken over. */
+/** Thrown when the state of a child cannot be saved, handed over or restored. */
 public final class ChildStateException extends ProcessHubException {
 
     @Serial
@@ -13,15 +13,21 @@ public final class ChildStateException extends ProcessHubException {
     private final transient ChildKey key;
 
     /**
-     * Exception about a child.
-     * @param problem what is wrong with its state
-     * @param cause null if nothing else has failed
+     * Create an exception for the state of a child.
+     * @param key the ID of the child
+     * @param problem a description of the problem, which is appended to the message
+     * @param cause the cause, or {@code null} if there is none
      */
     public ChildStateException(ChildKey key, String problem, @Nullable Throwable cause) {
         super("state of child '" + key + "': " + problem, cause);
         this.key = key;
     }
 
+    /**
+     * Return the ID of the affected child. The ID is not retained when this exception is
+     * serialized.
+     * @return the child ID
+     */
     public ChildKey key() {
         return this.key;
     }

@@ -2,7 +2,7 @@ package io.processhub;
 
 import java.io.Serial;
 
-/** At least one child of a stop was not stopped. */
+/** Thrown by {@link StopResult#orThrow()} if at least one child could not be stopped. */
 public final class ChildStopException extends ProcessHubException {
 
     @Serial
@@ -10,11 +10,20 @@ public final class ChildStopException extends ProcessHubException {
 
     private final transient StopResult result;
 
+    /**
+     * Create an exception for a failed stop.
+     * @param result the result that contains the errors
+     */
     public ChildStopException(StopResult result) {
         super(ErrorText.of("stopped", result.errors()));
         this.result = result;
     }
 
+    /**
+     * Return the complete result of the stop. The result is not retained when this
+     * exception is serialized.
+     * @return the result
+     */
     public StopResult result() {
         return this.result;
     }

@@ -2,7 +2,9 @@ package io.processhub;
 
 import java.io.Serial;
 
-/** The spec of at least one child was not changed. */
+/**
+ * Thrown by {@link UpdateResult#orThrow()} if at least one child could not be updated.
+ */
 public final class ChildUpdateException extends ProcessHubException {
 
     @Serial
@@ -10,11 +12,20 @@ public final class ChildUpdateException extends ProcessHubException {
 
     private final transient UpdateResult result;
 
+    /**
+     * Create an exception for a failed update.
+     * @param result the result that contains the errors
+     */
     public ChildUpdateException(UpdateResult result) {
         super(ErrorText.of("updated", result.errors()));
         this.result = result;
     }
 
+    /**
+     * Return the complete result of the update. The result is not retained when this
+     * exception is serialized.
+     * @return the result
+     */
     public UpdateResult result() {
         return this.result;
     }

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Lets calls of a {@link HubProcess} run at the same time, each on a virtual thread of
- * its own. Without it they run one after the other, in the order in which each caller
+ * Allows calls to a {@link HubProcess} child to run concurrently, each on its own thread.
+ * Without this annotation, calls run one at a time, in the order in which each caller
  * made them.
  */
 @Target(ElementType.TYPE)

@@ -4,26 +4,41 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What a {@link DistributionStrategy} may know beside the children in question, as the
- * asking member knows it. Valid during the question only.
+ * Information about the hub that a {@link DistributionStrategy} may use, as seen by the
+ * local member. A context is valid only during the call to which it is passed.
  */
 public interface DistributionContext {
 
-    /** Members that take children, eldest first; may be empty. */
+    /**
+     * Return the members that accept children.
+     * @return the members, oldest first; may be empty
+     */
     List<Member> members();
 
-    /** How many owners each child should have; at least 1. */
+    /**
+     * Return the number of owners that each child should have.
+     * @return the number of replicas, at least 1
+     */
     int copies();
 
-    /** Members that hold a claim for a child, in the order of the claims. */
+    /**
+     * Return the members that currently hold a claim for a child.
+     * @param key the child ID
+     * @return the holders, in the order of their claims
+     */
     List<MemberId> holders(ChildKey key);
 
-    /** All children that should run, in no order. */
+    /**
+     * Return all children that should be running.
+     * @return the specs, in no particular order
+     */
     Collection<ChildSpec> children();
 
     /**
-     * How busy a member said it was, from 0 (idle) to 1; 0 if it has not said so. Said
-     * only under strategies with a {@link DistributionStrategy#loadSampling()}.
+     * Return the load that a member last reported. Members report their load only if the
+     * strategy enables {@link DistributionStrategy#loadSampling()}.
+     * @param member the member ID
+     * @return the load from 0 (idle) to 1, or 0 if the member has not reported any
      */
     double load(MemberId member);
 

@@ -8,52 +8,69 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the members that own a child. Every member asks its own instance: the answer must
- * come at once and depend on the arguments alone, or members would move a child to and
- * fro. Asked by several threads at the same time: by the loops of the hubs that share it,
- * and by those who want to know what would move; so whatever an instance keeps from one
- * question to the next must be safe for several threads, as it is in the built-in
- * strategies. What a strategy throws at a hub's loop is reported; the operation that
- * needed the answer fails, and children stay where they are. Whoever asks for a plan gets
- * what it throws.
+ * Strategy that selects the members that should run a child, called its owners.
+ * <p>
+ * Every member calls its own instance. An implementation must not block, and its result
+ * must depend only on the arguments. Otherwise, members could disagree and move a child
+ * back and forth.
+ * <p>
+ * An implementation must be thread-safe, as the built-in strategies are. It is called
+ * concurrently by the event loops of all hubs that share it and by callers of {@link
+ * ProcessHubOperations#plan}.
+ * <p>
+ * If the strategy throws an exception on the event loop, the hub reports it, the
+ * operation that needed the result fails, and children stay on their current members.
+ * During {@code plan}, the exception propagates to the caller.
  */
 @FunctionalInterface
 public interface DistributionStrategy {
 
     /**
-     * Owners of children, the best one first. Takes many at once, for the cost of asking
-     * one by one.
-     * @param specs children in question
-     * @param members members that take children, eldest first; may be empty
-     * @param copies how many owners each child should have; at least 1
-     * @return for each child at most {@code copies} distinct members; fewer if there are
-     * fewer
+     * Select the owners of the given children. Children are passed in batches because
+     * selecting them one at a time is more expensive.
+     * @param specs the children to place
+     * @param members the members that accept children, oldest first; may be empty
+     * @param copies the number of owners that each child should have; at least 1
+     * @return for each child, up to {@code copies} distinct members in order of
+     * preference; fewer if there are not enough members
      */
     Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies);
 
     /**
-     * Share of the children that each member is the best owner of, from 0 to 1, for
-     * people to see; empty if that cannot be told.
-     * @param members members that take children, eldest first
+     * Return the share of the children for which each member is the preferred owner. The
+     * result is for display only.
+     * @param members the members that accept children, oldest first
+     * @return the shares from 0 to 1, or an empty map (the default) if they cannot be
+     * determined
      */
     default Map<MemberId, Double> shares(List<Member> members) {
         return Map.of();
     }
 
     /**
-     * Owners of children, for strategies that look at the other children or at what
-     * members hold. This is what the hub asks.
-     * @return as {@link #owners(Collection, List, int)}
+     * Select the owners of the given children with access to the other children and their
+     * holders. This is the method that the hub calls. By default, it delegates to {@link
+     * #owners(Collection, List, int)}.
+     * @param specs the children to place
+     * @param context the local member's view of the hub
+     * @return for each child, up to {@link DistributionContext#copies()} distinct members
+     * in order of preference
      */
     default Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         return owners(specs, context.members(), context.copies());
     }
 
     /**
-     * Which children of a call must not be started, and why: each reason completes the
-     * sentence "child 'a': …". Asked once for each call, on the caller's member. Unless
-     * said otherwise: those that require labels which no member has, and those that are
-     * bound to members, as most strategies do not heed that.
+     * Return the children of a start request that must be rejected. This method is called
+     * once for each request, on the caller's member.
+     * <p>
+     * The default implementation rejects children that require labels that no member has.
+     * It also rejects children that are bound to members, because most strategies ignore
+     * such bindings.
+     * @param specs the children to be started
+     * @param context the local member's view of the hub
+     * @return the reason for each rejected child, as a clause that follows {@code "child
+     * 'id': "} in the error message
      */
     default Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
         Map<ChildKey, String> refusals = new LinkedHashMap<>();
@@ -64,23 +81,27 @@ public interface DistributionStrategy {
             }
             else if (!placement.members().isEmpty()) {
                 refusals.put(spec.key(), "bound to " + placement.members()
-                        + ", which the distribution strategy does not heed (expected: the strategy guided)");
+                        + ", which the distribution strategy does not support (expected: the guided strategy)");
             }
         }
         return refusals;
     }
 
     /**
-     * Whether a member that is asked to start a child takes it without asking its own
-     * strategy, as long as it takes children and offers the labels that are required. For
-     * strategies whose answer depends on what the asking member knows: the member that is
-     * asked knows only some of the children of the call.
+     * Return whether a member that receives a start request accepts the child without
+     * consulting its own strategy, provided that it accepts children and has the required
+     * labels. Enable this if the result depends on the caller's view, because the
+     * receiving member sees only some of the children in the request.
+     * @return {@code true} to accept the caller's choice; {@code false} by default
      */
     default boolean trustsCaller() {
         return false;
     }
 
-    /** How members are to find out how busy they are; null if nobody asks. */
+    /**
+     * Return how members measure the load that {@link DistributionContext#load} provides.
+     * @return the sampling settings, or {@code null} (the default) to disable sampling
+     */
     default @Nullable LoadSampling loadSampling() {
         return null;
     }

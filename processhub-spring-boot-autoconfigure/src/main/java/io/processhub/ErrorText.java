@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Text of an exception for many children: the first few errors, and how many more there
- * are.
+ * Builds the exception message for an operation on many children from the first few
+ * errors and the number of remaining ones.
  */
 final class ErrorText {
 
@@ -16,7 +16,7 @@ final class ErrorText {
 
     static String of(String what, List<ChildError> errors) {
         String text = errors.stream().limit(SHOWN).map(ChildError::message).collect(Collectors.joining("; "));
-        return errors.size() + " not " + what + ": " + text
+        return errors.size() + ((errors.size() == 1) ? " child" : " children") + " not " + what + ": " + text
                 + (errors.size() > SHOWN ? "; and " + (errors.size() - SHOWN) + " more" : "");
     }
 

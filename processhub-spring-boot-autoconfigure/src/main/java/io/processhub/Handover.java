@@ -1,66 +1,83 @@
 package io.processhub;
 
 /**
- * A child that has state: implemented by a {@link ChildProcess} that takes its state
- * along when it moves to another member, and that goes on from its newest
- * {@linkplain ChildContext#checkpoint(Object) checkpoint} when it is started again. The
- * state travels as a {@link StateSerializer} writes it, by default as JSON, and must not
- * be larger than {@code processhub.max-state-size}.
+ * Implemented by a {@link ChildProcess} that has state. Such a child resumes from its
+ * latest {@linkplain ChildContext#checkpoint(Object) checkpoint} when it is restarted or
+ * taken over. With the {@code hot-swap} migration strategy and {@code
+ * processhub.migration.hot-swap.handover=true}, it also transfers its current state when
+ * it moves to another member.
+ * <p>
+ * The state is serialized by a {@link StateSerializer}, by default as JSON, and must not
+ * exceed {@code processhub.max-state-size}.
  *
- * @param <S> type of the state, best a record
+ * @param <S> the type of the state, preferably a record
  */
 public interface Handover<S> {
 
     /**
-     * The state as it stands. Called when {@link ChildProcess#run run} has returned and
-     * the calls that had begun have ended, on a thread of its own, which is interrupted
-     * after {@code processhub.migration.hot-swap.handover-data-wait}. If it fails, is
-     * late, or what it answers cannot be handed over, the child stays where it is:
-     * {@code run} is called again, on the same instance. Only a member that leaves lets
-     * it move all the same; then it goes on from its newest checkpoint.
-     * @return not null
+     * Return the current state for a handover. This method is called after {@link
+     * ChildProcess#run run} has returned and the calls in progress have ended. It runs on
+     * a separate thread, which is interrupted after {@code
+     * processhub.migration.hot-swap.handover-data-wait}.
+     * <p>
+     * If this method throws an exception, times out, or returns a state that cannot be
+     * handed over, the child stays on its member by default, and {@code run} is called
+     * again on the same instance. If the member is leaving, or if {@code
+     * processhub.migration.hot-swap.on-handover-failure} is {@code move-without-state},
+     * the child moves anyway and resumes from its latest checkpoint.
+     * @return the state, never {@code null}
      */
     S exportState();
 
     /**
-     * Takes over the newest state there is. Called before {@link ChildProcess#run run},
-     * on the same thread; not called if there is none. A replica that stood by and
-     * becomes active is given it while {@code run} goes on, on another thread, and its
-     * role changes when this method has returned; what it writes is seen by whoever has
-     * seen the new role, and it is interrupted if that is not wanted any more. A child
-     * whose state cannot be imported fails, as it does when {@code run} fails.
+     * Restore the latest saved state. This method is called before {@link
+     * ChildProcess#run run}, on the same thread, and only if a state exists. If it throws
+     * an exception, the child fails as if {@code run} had thrown it.
+     * <p>
+     * When a standby is promoted, this method is called on another thread while {@code
+     * run} is executing. The role changes only after it has returned, so its writes are
+     * visible to any thread that has observed the new role. The thread is interrupted if
+     * the promotion is canceled.
+     * @param state the state to restore
      */
     void importState(S state);
 
     /**
-     * Whether the child begins without the state that is kept, which cannot be read: a
-     * version of the application has written it that this one does not understand. The
-     * default lets the child fail, and the state stays for a version that can read it.
-     * Otherwise the next state that the child keeps takes its place. Called before
-     * {@link ChildProcess#run run}, on the same thread.
-     * @param unreadable why it cannot be read
+     * Return whether the child should start without its saved state when that state
+     * cannot be read, for example because an incompatible version of the application
+     * wrote it. This method is called before {@link ChildProcess#run run}, on the same
+     * thread.
+     * @param unreadable the exception that describes why the state cannot be read
+     * @return {@code true} to start without the state, which the next saved state then
+     * replaces; {@code false} (the default) to fail and retain the state for a version
+     * that can read it
      */
     default boolean beginsWithout(ChildStateException unreadable) {
         return false;
     }
 
     /**
-     * Unites two states after a split of the cluster in which the child ran twice, under
-     * {@code divergence}. The default keeps the one of the claim that stays. Called like
-     * a call to the child, beside {@link ChildProcess#run run}; {@link #exportState}
-     * comes before it, and {@link #importState} after it, with what it answers.
-     * @param mine state of the child that goes on, the one with the higher epoch
-     * @param theirs state of the one that was stopped
-     * @return what the child goes on with
+     * Merge two states after a network partition during which the child ran on both
+     * sides, which the {@code divergence} strategy allows.
+     * <p>
+     * This method is executed like a call to the child, concurrently with {@link
+     * ChildProcess#run run}. The hub calls {@link #exportState} before it and passes its
+     * result to {@link #importState}.
+     * @param mine the state of the surviving instance, which has the higher epoch
+     * @param theirs the state of the instance that was stopped
+     * @return the state with which the child continues; {@code mine} by default
      */
     default S merge(S mine, S theirs) {
         return mine;
     }
 
     /**
-     * Whether the child may move now. If not, it is asked again every 10 s, and is moved
-     * all the same after {@code processhub.migration.hot-swap.max-defer-time}. Asked
-     * while the child runs, on another thread.
+     * Return whether the child may move now. If not, the hub checks again every 10
+     * seconds, and moves the child anyway after {@code
+     * processhub.migration.hot-swap.max-defer-time}. A child cannot defer a move when its
+     * member is leaving. This method is called on a separate thread while the child is
+     * running.
+     * @return {@code true} (the default) to allow the move, {@code false} to defer it
      */
     default boolean readyToMove() {
         return true;

@@ -1,41 +1,65 @@
 package io.processhub;
 
 /**
- * What an application wants to do when something happens in the hub. Beans of this type
- * are registered when the application starts, others by {@link HookRegistry#register}.
+ * A callback for the hub's events, as an alternative to a Spring event listener. Beans of
+ * this type are registered when the application starts. Use {@link HookRegistry#register}
+ * to add hooks at runtime.
  *
- * @param <E> what it hears of
- * @param id unique among the hooks of a member, not blank
- * @param event kind of event, or {@link ProcessHubEvent} for all
- * @param priority hooks of greater priority hear of an event first
- * @param action what to do
+ * @param <E> the event type
+ * @param id the ID of the hook; not blank, and unique among the hooks of a member
+ * @param event the event type to receive, or {@link ProcessHubEvent} for all events
+ * @param priority the priority; hooks with a greater value receive an event first
+ * @param action the callback to invoke
  */
 public record Hook<E extends ProcessHubEvent>(String id, Class<E> event, int priority, Action<? super E> action) {
 
+    /**
+     * Create a hook.
+     * @throws IllegalArgumentException if the ID is blank
+     */
     public Hook {
         if (id == null || id.isBlank()) {
             throw new IllegalArgumentException("hook id: " + id + " (expected: text that is not blank)");
         }
     }
 
-    /** Hook of priority 0. */
+    /**
+     * Create a hook with priority 0.
+     * @param <E> the event type
+     * @param id the ID of the hook
+     * @param event the event type to receive
+     * @param action the callback to invoke
+     * @return the hook
+     * @throws IllegalArgumentException if the ID is blank
+     */
     public static <E extends ProcessHubEvent> Hook<E> of(String id, Class<E> event, Action<? super E> action) {
         return new Hook<>(id, event, 0, action);
     }
 
+    /**
+     * Return a copy of this hook with the given priority.
+     * @param priority the priority; hooks with a greater value receive an event first
+     * @return the modified copy
+     */
     public Hook<E> priority(int priority) {
         return new Hook<>(this.id, this.event, priority, this.action);
     }
 
-    /** What to do when something happens. */
+    /**
+     * The callback of a hook.
+     *
+     * @param <E> the event type
+     */
     @FunctionalInterface
     public interface Action<E extends ProcessHubEvent> {
 
         /**
-         * Called on a virtual thread, for one event after the other, never on the hub's
-         * own threads. What takes longer than 5 s is interrupted.
-         * @throws Exception whatever went wrong; it is logged and counted, and harms
-         * nobody
+         * Handle an event. Events are delivered one at a time on virtual threads, never
+         * on the hub's own threads. An invocation that takes longer than 5 seconds is
+         * interrupted.
+         * @param event the event
+         * @throws Exception if handling fails; the failure is logged and counted, and
+         * does not affect the hub or other hooks
          */
         void on(E event) throws Exception;
 

@@ -3,29 +3,37 @@ package io.processhub;
 import java.util.List;
 
 /**
- * The hooks of a member. May be used by any thread, hooks included.
+ * Manages the {@link Hook hooks} of a member. The registry may be used from any thread,
+ * including from a hook.
  */
 public interface HookRegistry {
 
     /**
-     * Adds a hook, which hears of what happens from now on.
-     * @throws IllegalArgumentException if there is one of this id
+     * Register a hook, which receives the events that occur from now on.
+     * @param hook the hook to register
+     * @throws IllegalArgumentException if a hook with the same ID is already registered
      */
     void register(Hook<?> hook);
 
     /**
-     * Removes a hook. A call that is under way goes on; what it had yet to hear is
-     * dropped.
-     * @return whether there was one
+     * Remove a hook. An invocation in progress continues, but events that the hook has
+     * not yet received are dropped.
+     * @param id the ID of the hook
+     * @return {@code true} if the hook was registered
      */
     boolean cancel(String id);
 
-    /** All hooks, in the order in which they hear of an event. */
+    /**
+     * Return all registered hooks.
+     * @return the hooks, in the order in which they receive an event
+     */
     List<Hook<?>> hooks();
 
     /**
-     * How often a hook has thrown, was interrupted because it took too long, or missed an
-     * event because too many waited; 0 if there is no such hook.
+     * Return how often a hook has thrown an exception, was interrupted for taking too
+     * long, or missed an event because too many events were queued.
+     * @param id the ID of the hook
+     * @return the number of failures, or 0 if there is no such hook
      */
     long failures(String id);
 

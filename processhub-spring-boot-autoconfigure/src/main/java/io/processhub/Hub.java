@@ -10,163 +10,278 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ProcessHubTemplate} needs of the hub it stands for. Applications use the
- * template.
+ * The low-level interface to which a {@link ProcessHubTemplate} delegates. Applications
+ * should use the template. {@link ProcessHubOperations} describes the guarantees and
+ * exceptions of each operation.
  */
 public interface Hub {
 
     /**
-     * Starts specs with distinct keys; {@code errors} were found before and belong into
-     * the result.
+     * Start children.
+     * @param specs the specs, with distinct IDs
+     * @param errors errors that the caller has already detected, to include in the result
+     * @param options the start options
+     * @return a future for the result
      */
     CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options);
 
     /**
-     * Changes the specs of children with distinct keys; {@code errors} were found before
-     * and belong into the result.
+     * Update the specs of existing children.
+     * @param specs the new specs, with distinct IDs
+     * @param errors errors that the caller has already detected, to include in the result
+     * @return a future for the result
      */
     default CompletableFuture<UpdateResult> update(List<ChildSpec> specs, List<ChildError> errors) {
         throw new UnsupportedOperationException("update");
     }
 
-    /** Stops children. */
+    /**
+     * Stop children.
+     * @param keys the child IDs
+     * @return a future for the result
+     */
     CompletableFuture<StopResult> stop(List<ChildKey> keys);
 
-    /** Moves a child to another member. */
+    /**
+     * Move a child to another member.
+     * @param key the child ID
+     * @param target the member to move the child to
+     * @return a future that completes when the target holds the child
+     */
     CompletableFuture<Void> move(ChildKey key, MemberId target);
 
-    /** Stops the hub on this member. */
+    /**
+     * Stop the hub on this member.
+     * @return a future that completes when the hub has stopped
+     */
     CompletableFuture<Void> stopHub();
 
-    /** Starts the hub on this member again. */
+    /**
+     * Start the hub on this member again.
+     * @return a future that completes when the hub is running
+     */
     CompletableFuture<Void> startHub();
 
-    /** Hands over all children of this member, which then leaves the hub. */
+    /**
+     * Hand over all children of this member, which then leaves the hub.
+     * @return a future that completes when no children remain on this member
+     */
     CompletableFuture<Void> drain();
 
-    /** Lets this member take no more children, or take them again. */
+    /**
+     * Cordon or uncordon this member.
+     * @param on {@code true} to stop accepting children, {@code false} to accept them
+     * again
+     */
     void cordon(boolean on);
 
-    /** Gives this member another share of the children. */
+    /**
+     * Change this member's relative share of the children.
+     * @param weight the new weight; greater than 0 and at most 1000
+     */
     void changeWeight(double weight);
 
-    /** Lets children that run stay where they are, on all members, or move again. */
+    /**
+     * Pause or resume the automatic moves of running children on all members.
+     * @param on {@code true} to pause, {@code false} to resume
+     */
     default void pauseMoves(boolean on) {
         throw new UnsupportedOperationException("pauseMoves");
     }
 
-    /** Whether children that run stay where they are. */
+    /**
+     * Return whether the automatic moves of running children are paused.
+     * @return {@code true} if moves are paused
+     */
     default boolean areMovesPaused() {
         return false;
     }
 
-    /** Lets children that were moved by hand go where they belong, on all members. */
+    /** Return manually moved children to their owners, on all members. */
     void rebalance();
 
-    /** Has the sources of children asked soon, wherever that is done. */
+    /** Request a poll of all child sources, on whichever member polls them. */
     default void refresh() {
         throw new UnsupportedOperationException("refresh");
     }
 
-    /** See {@link ProcessHubOperations#refreshAsync()}. */
+    /**
+     * Poll all child sources, as {@link ProcessHubOperations#refreshAsync()} describes.
+     * @return a future that completes when the results have been applied
+     */
     default CompletableFuture<Void> refreshAsync() {
         throw new UnsupportedOperationException("refreshAsync");
     }
 
     /**
-     * Asks the holder of a child to start it anew. Returns at once.
+     * Request that the holder of a child restart it. This method returns immediately.
+     * @param key the child ID
      * @throws IllegalArgumentException if no member holds the child
      */
     void restart(ChildKey key);
 
-    /** Where children belong. */
+    /**
+     * Return the object that computes the owners of children.
+     * @return the ownership calculator
+     */
     Ownership ownership();
 
-    /** This member's view of the registry. */
+    /**
+     * Return this member's view of the registry.
+     * @return the local view
+     */
     Registry registry();
 
-    /** Members that this member sees, eldest first. */
+    /**
+     * Return the members that are visible to this member.
+     * @return the members, oldest first
+     */
     List<Member> members();
 
-    /** This member. */
+    /**
+     * Return this member.
+     * @return the local member
+     */
     Member localMember();
 
-    /** Whether the hub runs. */
+    /**
+     * Return whether the hub is running on this member.
+     * @return {@code true} if the hub is running
+     */
     boolean isAlive();
 
     /**
-     * Why the hub has ended although the application did not stop it; empty if it has
-     * not.
+     * Return why the hub terminated even though the application did not stop it.
+     * @return the reason, or empty if the hub has not terminated unexpectedly
      */
     default Optional<String> endedBecause() {
         return Optional.empty();
     }
 
-    /** Calls to children. */
+    /**
+     * Return the interface for calling children.
+     * @return the call operations
+     */
     Calls calls();
 
-    /** How many members must be together, and whether they are. */
+    /**
+     * Return this member's current quorum status.
+     * @return the quorum status
+     */
     Quorum quorum();
 
     /**
-     * Settings that are not the same on all members, one sentence for each; empty if they
-     * agree.
+     * Describe the settings that differ between members.
+     * @return one sentence for each differing setting; empty if all members agree
      */
     default List<String> differingSettings() {
         return List.of();
     }
 
-    /** Whether children move, or are taken over, because members have come or gone. */
+    /**
+     * Return whether children are being moved or taken over because members have joined
+     * or left.
+     * @return {@code true} during a redistribution
+     */
     boolean isLocked();
 
-    /** Says how many members the cluster has from now on. */
+    /**
+     * Declare the size of the cluster after members have been permanently lost.
+     * @param members the new number of members
+     */
     void resetClusterSize(int members);
 
-    /** Calls to children, wherever they run. */
+    /** Routes calls to children, on whichever member they run. */
     interface Calls {
 
-        /** Asks a child that is a {@link MessageReceiver}. */
+        /**
+         * Send a message to a child that implements {@link MessageReceiver}.
+         * @param <R> the reply type
+         * @param key the child ID
+         * @param message the message
+         * @param reply the reply type
+         * @param timeout the total timeout of the call
+         * @return a future for the reply
+         */
         <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
                 Duration timeout);
 
-        /** Asks every replica of a child that is a {@link MessageReceiver}. */
+        /**
+         * Send a message to every replica of a child that implements {@link
+         * MessageReceiver}.
+         * @param <R> the reply type
+         * @param key the child ID
+         * @param message the message
+         * @param reply the reply type
+         * @param timeout the timeout for each reply
+         * @return a future for each replica's reply, by member
+         */
         <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(ChildKey key, Object message,
                 Class<R> reply, Duration timeout);
 
         /**
-         * A child as one of its interfaces.
-         * @param timeout longest time for each call; as annotated if null
+         * Create a proxy that calls a child through one of its interfaces.
+         * @param <T> the interface type
+         * @param api an interface that the child implements
+         * @param key the child ID
+         * @param timeout the timeout of each call, or {@code null} to use {@link
+         * CallTimeout} or the default
+         * @return the proxy
          */
         <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout);
 
     }
 
     /**
-     * A member's full copy of the registry. Reads need no network; they may be a moment
-     * behind.
+     * A member's full local copy of the registry. Reads need no network access and may be
+     * slightly out of date.
      */
     interface Registry {
 
+        /**
+         * Find a child by its ID.
+         * @param key the child ID
+         * @return the child's record, or empty if there is no such child
+         */
         Optional<ChildRecord> find(ChildKey key);
 
         /**
-         * Children of a member, or of all if {@code member} is null, sorted, after a
-         * name, at most {@code limit}.
+         * Return one page of children.
+         * @param member the member whose children to return, or {@code null} for all
+         * children
+         * @param after the ID after which the page starts, or an empty string for the
+         * first page
+         * @param limit the maximum number of children to return
+         * @return the records, sorted by ID
          */
         List<ChildRecord> list(@Nullable MemberId member, String after, int limit);
 
-        /** Children with a tag, sorted by id. */
+        /**
+         * Return the children that have the given tag.
+         * @param tag the tag
+         * @return the records, sorted by ID
+         */
         List<ChildRecord> withTag(String tag);
 
         /**
-         * Hands the rows of all children to a consumer, of stopped ones too, in no order.
+         * Pass every record to the given consumer, in no particular order. This includes
+         * the tombstones of stopped children.
+         * @param consumer the consumer of the records
          */
         void forEach(Consumer<ChildRecord> consumer);
 
-        /** Children with a value of metadata, sorted by id. */
+        /**
+         * Return the children that have the given metadata entry.
+         * @param name the metadata key
+         * @param value the metadata value
+         * @return the records, sorted by ID
+         */
         List<ChildRecord> withMetadata(String name, String value);
 
-        /** How many children there are. */
+        /**
+         * Return the number of children.
+         * @return the number of children
+         */
         int size();
 
     }

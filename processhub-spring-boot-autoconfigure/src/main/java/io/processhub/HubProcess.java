@@ -12,11 +12,15 @@ import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 
 /**
- * Makes a {@link ChildProcess} a child type of the hub. The class becomes a prototype
- * bean, found by the application's own component scan: one instance for each incarnation
- * of a child, with constructor injection, destroyed when the incarnation ends. Or stands
- * on a {@code @Bean} method that answers a {@code ChildProcess}, and is called for each
- * incarnation: for a child that is a function, or whose class cannot be annotated.
+ * Declares a {@link ChildProcess} as a child type of the hub.
+ * <p>
+ * An annotated class becomes a prototype bean that the application's component scan
+ * detects. The hub creates one instance for each incarnation of a child, with constructor
+ * injection, and destroys it when the incarnation ends.
+ * <p>
+ * The annotation can also be placed on a {@code @Bean} method that returns a {@code
+ * ChildProcess}. The method is then called for each incarnation. Use this form for a
+ * lambda or for a class that you cannot annotate.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)
@@ -27,23 +31,26 @@ import org.springframework.stereotype.Component;
 public @interface HubProcess {
 
     /**
-     * Child type: the name that specs and {@code application.yml} use; unique in the hub.
-     * A qualifier of the bean, not its name, which Spring would make of it without the
-     * alias.
+     * The name of the child type, as used in specs and in {@code application.yml}. It
+     * must be unique within the hub. The name is a qualifier of the bean: the alias
+     * prevents Spring from using it as the bean name.
+     * @return the type name
      */
     @AliasFor(annotation = Qualifier.class, attribute = "value")
     String value();
 
     /**
-     * Name of the only hub whose children may be of this type, where an application has
-     * several; all of them if empty. Types of different hubs may have the same name.
+     * The hub to which this type belongs, if the application has several hubs. Types that
+     * belong to different hubs may have the same name.
+     * @return the name of the hub, or an empty string for all hubs
      */
     String hub() default "";
 
     /**
-     * Whether its children compute for seconds without waiting for anything in between.
-     * Each then has a thread of the machine instead of a virtual one, and so have its
-     * calls: virtual ones share as many as there are processors.
+     * Whether children of this type compute for seconds without blocking. Such a child
+     * and its calls run on platform threads, so that they do not occupy the carrier
+     * threads, one per processor, that all virtual threads share.
+     * @return {@code true} to use platform threads instead of virtual threads
      */
     boolean computes() default false;
 

@@ -1,13 +1,14 @@
 package io.processhub;
 
 /**
- * Arguments of a child as JSON: the form in which they travel and stay in the registry.
+ * The arguments of a child as JSON, which is the form in which they are transferred and
+ * stored in the registry.
  *
- * @param text JSON text
+ * @param text the JSON text
  */
 public record Json(String text) {
 
-    /** No arguments. */
+    /** The JSON {@code null} value, which represents the absence of arguments. */
     public static final Json NULL = new Json("null");
 
     @Override

@@ -3,16 +3,22 @@ package io.processhub;
 import java.time.Duration;
 
 /**
- * How members find out how busy they are. A member's load is the average of its newest
- * samples, of which each counts {@code decay} times as much as the one after it.
+ * Settings for measuring the load of members. A member's load is the weighted average of
+ * its latest samples, in which each sample has {@code decay} times the weight of the next
+ * newer one.
  *
- * @param interval time between two samples, each of which is told to all members; more
- * than 0
- * @param history how many samples are kept; from 1 to 10,000
- * @param decay more than 0, at most 1
+ * @param interval the time between samples, each of which is sent to all members;
+ * positive and at most 365 days
+ * @param history the number of samples to retain, from 1 to 10,000
+ * @param decay the weight factor; greater than 0 and at most 1
+ * @see DistributionStrategy#loadSampling()
  */
 public record LoadSampling(Duration interval, int history, double decay) {
 
+    /**
+     * Create sampling settings.
+     * @throws IllegalArgumentException if a value is out of range
+     */
     public LoadSampling {
         Values.requirePositive("push-interval", interval);
         if (history < 1 || history > 10_000) {

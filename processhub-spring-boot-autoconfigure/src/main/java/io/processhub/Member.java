@@ -4,80 +4,95 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * JVM that runs the hub, as every other member knows it.
+ * An application instance that runs the hub, as the other members see it.
  *
- * @param id boot id
- * @param node where messages to it go: the id of its cluster node, which may change in a
- * merge
- * @param name address it listens on, {@code host:port}; a restarted member mostly has the
- * same one
- * @param weight share of the children it takes, relative to the others; more than 0
- * @param labels what it offers, such as {@code zone=a}
- * @param status whether it takes children
- * @param application what it runs
- * @param place text by which strategies place children on it: its name, or the place of
- * the member whose children it is to have, see {@link Succession}
+ * @param id the member's boot ID
+ * @param node the ID of the cluster node to which messages for the member are sent; it
+ * may change when the cluster merges after a network partition
+ * @param name the address that the member listens on, as {@code host:port}; it usually
+ * stays the same after a restart
+ * @param weight the member's share of the children relative to the other members; greater
+ * than 0 and at most 1000
+ * @param labels the member's labels, such as {@code zone=a}
+ * @param status whether the member accepts children
+ * @param application the application that the member runs
+ * @param place the key that distribution strategies use to place children on the member:
+ * its name or, after a rolling upgrade, the place of the member that it replaced
  */
 public record Member(MemberId id, String node, String name, double weight, Map<String, String> labels, Status status,
         Application application, String place) {
 
     /**
-     * Label with the name by which others know a member wherever it comes back:
-     * {@code processhub.cluster.member-name}.
+     * The label that holds {@code processhub.cluster.member-name}, by which the other
+     * members recognize a member that rejoins with a different address.
      */
     public static final String NAME_LABEL = "member-name";
 
-    /** Whether a member takes children. */
+    /** Indicates whether a member accepts children. */
     public enum Status {
 
-        /** Takes children. */
+        /** The member accepts children. */
         UP,
 
-        /** Hands its children to others and takes none. */
+        /** The member is handing over its children and accepts no new ones. */
         DRAINING,
 
-        /** Keeps its children and takes no others. */
+        /** The member keeps its children but accepts no new ones. */
         CORDONED
 
     }
 
     /**
-     * What a member runs, as it says itself.
+     * The application that a member runs, as reported by that member.
      *
-     * @param name name of the application
-     * @param version its version; empty if it has none
-     * @param types child types that it knows; empty if it has not said which
-     * @param sources names of its {@link ChildSource}s
-     * @param children says the same for the same children of its configuration
-     * @param since when the first member began with this version and these children, of
-     * those that ran one after the other without a gap; in milliseconds since 1970
+     * @param name the application name
+     * @param version the application version, or an empty string if it has none
+     * @param types the child types that the member has; empty if it has not reported them
+     * @param sources the names of the member's {@link ChildSource} beans
+     * @param children a fingerprint of the children in the member's configuration, which
+     * is equal for equal configurations
+     * @param since the time since which members with this version and these configured
+     * children have run without a gap, in milliseconds since 1970-01-01T00:00:00Z
      */
     public record Application(String name, String version, Set<String> types, Set<String> sources, String children,
             long since) {
 
-        /** Of a member that has not said what it runs. */
+        /** The placeholder for a member that has not reported its application. */
         public static final Application UNKNOWN = new Application("", "", Set.of(), Set.of(), "", 0);
 
+        /** Create an application with sorted, unmodifiable copies of the sets. */
         public Application {
             types = Values.sorted(types);
             sources = Values.sorted(sources);
         }
 
-        /** The same, since another time; if anything is known of it. */
+        /**
+         * Return a copy of this application with the given start time.
+         * @param since the start time, in milliseconds since 1970-01-01T00:00:00Z
+         * @return the modified copy, or this instance if it equals {@link #UNKNOWN}
+         */
         public Application since(long since) {
             return equals(UNKNOWN) ? this
                     : new Application(this.name, this.version, this.types, this.sources, this.children, since);
         }
 
-        /** Whether it is the same version with the same children of its configuration. */
+        /**
+         * Return whether the given application has the same name, version and configured
+         * children as this one.
+         * @param other the application to compare with
+         * @return {@code true} if all three are equal
+         */
         public boolean isSameAs(Application other) {
             return this.name.equals(other.name) && this.version.equals(other.version)
                     && this.children.equals(other.children);
         }
 
         /**
-         * Whether the other one is a version of the same application that came later. Who
-         * has no version is not known to be another one.
+         * Return whether the given application is a different version of this application
+         * that was deployed later.
+         * @param other the application to compare with
+         * @return {@code true} if it supersedes this one; {@code false} otherwise, or if
+         * either has no version
          */
         public boolean isOutdatedBy(Application other) {
             return this.since < other.since && !this.version.isEmpty() && !other.version.isEmpty()
@@ -86,68 +101,126 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
 
     }
 
+    /**
+     * Create a member. An empty place defaults to the member's name.
+     * @throws IllegalArgumentException if the weight is out of range
+     */
     public Member {
         if (!(weight > 0 && weight <= 1000)) {
             throw new IllegalArgumentException("weight: " + weight + " (expected: more than 0, at most 1000)");
         }
         labels = Values.sorted(labels);
-        // an earlier version does not say it
+        // Members that run an earlier ProcessHub version do not send a place.
         place = place.isEmpty() ? name : place;
     }
 
+    /**
+     * Create a member with an {@linkplain Application#UNKNOWN unknown} application, whose
+     * place is its name.
+     * @param id the member's boot ID
+     * @param node the ID of the member's cluster node
+     * @param name the address that the member listens on
+     * @param weight the member's relative share of the children
+     * @param labels the member's labels
+     * @param status whether the member accepts children
+     * @throws IllegalArgumentException if the weight is out of range
+     */
     public Member(MemberId id, String node, String name, double weight, Map<String, String> labels, Status status) {
         this(id, node, name, weight, labels, status, Application.UNKNOWN, name);
     }
 
+    /**
+     * Create a member that accepts children and has weight 1 and no labels.
+     * @param id the member's boot ID
+     * @param node the ID of the member's cluster node
+     * @param name the address that the member listens on
+     */
     public Member(MemberId id, String node, String name) {
         this(id, node, name, 1, Map.of(), Status.UP);
     }
 
+    /**
+     * Return a copy of this member with the given status.
+     * @param status the new status
+     * @return the modified copy
+     */
     public Member withStatus(Status status) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, status, this.application,
                 this.place);
     }
 
     /**
-     * This member with another share of the children.
-     * @throws IllegalArgumentException if it is not more than 0 and at most 1000
+     * Return a copy of this member with the given weight.
+     * @param weight the new weight; greater than 0 and at most 1000
+     * @return the modified copy
+     * @throws IllegalArgumentException if the weight is out of range
      */
     public Member withWeight(double weight) {
         return new Member(this.id, this.node, this.name, weight, this.labels, this.status, this.application,
                 this.place);
     }
 
+    /**
+     * Return a copy of this member with the given cluster node.
+     * @param node the ID of the cluster node
+     * @return the modified copy
+     */
     public Member withNode(String node) {
         return new Member(this.id, node, this.name, this.weight, this.labels, this.status, this.application,
                 this.place);
     }
 
+    /**
+     * Return a copy of this member with the given application.
+     * @param application the application that the member runs
+     * @return the modified copy
+     */
     public Member withApplication(Application application) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, this.status, application,
                 this.place);
     }
 
+    /**
+     * Return a copy of this member with the given place.
+     * @param place the new placement key
+     * @return the modified copy
+     */
     public Member withPlace(String place) {
         return new Member(this.id, this.node, this.name, this.weight, this.labels, this.status, this.application,
                 place);
     }
 
-    /** Whether it takes children. */
+    /**
+     * Return whether this member accepts children.
+     * @return {@code true} if the status is {@link Status#UP}
+     */
     public boolean isUp() {
         return this.status == Status.UP;
     }
 
-    /** Whether it hands its children over, and is about to leave the hub. */
+    /**
+     * Return whether this member is handing over its children in order to leave the hub.
+     * @return {@code true} if the status is {@link Status#DRAINING}
+     */
     public boolean isLeaving() {
         return this.status == Status.DRAINING;
     }
 
-    /** Whether it can run children of a type, as far as it has said. */
+    /**
+     * Return whether this member has the given child type.
+     * @param type the child type
+     * @return {@code true} if the member has reported the type, or has not reported its
+     * types at all
+     */
     public boolean knows(String type) {
         return this.application.types().isEmpty() || this.application.types().contains(type);
     }
 
-    /** Whether it can run a child, and the child admits it. */
+    /**
+     * Return whether this member has the type and the labels that a child requires.
+     * @param spec the child's spec
+     * @return {@code true} if this member can run the child
+     */
     public boolean canRun(ChildSpec spec) {
         return knows(spec.type()) && spec.placement().admits(this);
     }

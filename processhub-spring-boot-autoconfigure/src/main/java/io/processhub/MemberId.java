@@ -1,27 +1,34 @@
 package io.processhub;
 
 /**
- * Boot id of a member: new at each start of a hub on a JVM, never used again. A member
- * that was restarted is another member.
+ * The boot ID of a member. A new ID is generated each time a hub starts and is never
+ * reused, so a restarted member counts as a different member.
  *
- * @param value text such as {@code 127.0.0.1:5701#4f1d2c3b}: where it listens, and a
- * random part
+ * @param value the member's address followed by a random suffix, such as {@code
+ * 127.0.0.1:5701#4f1d2c3b}
  */
 public record MemberId(String value) implements Comparable<MemberId> {
 
+    /**
+     * Create a member ID.
+     * @throws IllegalArgumentException if the value is blank
+     */
     public MemberId {
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException("member id: " + value + " (expected: text that is not blank)");
         }
     }
 
-    /** Where it listens: its value without the random part. */
+    /**
+     * Return the address that the member listens on.
+     * @return the value without its random suffix
+     */
     public String address() {
         int end = this.value.lastIndexOf('#');
         return (end < 0) ? this.value : this.value.substring(0, end);
     }
 
-    /** Written out for the same reason as that of {@link ChildKey}. */
+    // Implemented explicitly for performance, as in ChildKey.
     @Override
     public boolean equals(Object other) {
         return other instanceof MemberId member && this.value.equals(member.value);

@@ -3,25 +3,29 @@ package io.processhub;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child that can be told and asked things, see {@link ProcessHubOperations#tell} and
- * {@link ProcessHubOperations#ask}. Implemented by the class that is annotated with
- * {@link HubProcess}.
+ * Implemented by a {@link HubProcess} class whose children receive messages through
+ * {@link ProcessHubOperations#tell} and {@link ProcessHubOperations#ask}.
  *
- * @param <M> type of the messages: what JSON can carry; with several kinds of messages a
- * sealed interface of records that carries Jackson's {@code @JsonTypeInfo}
+ * @param <M> the message type, which must be serializable as JSON; for several kinds of
+ * messages, use a sealed interface of records
  */
 @FunctionalInterface
 public interface MessageReceiver<M> {
 
     /**
-     * Handles one message, on a virtual thread beside that of
-     * {@link ChildProcess#run(ChildContext)}; what both use must be safe for two threads.
-     * Messages come one at a time, unless the class is {@link Concurrent}. Must not ask
-     * the same child again: that call would wait for this one.
-     * @return the reply, what JSON can carry; or a
-     * {@link java.util.concurrent.CompletionStage} of it, and then the next message may
-     * come before it is complete
-     * @throws Exception whatever went wrong; the caller is told its type and text
+     * Handle a message. Messages are delivered one at a time unless the class is
+     * annotated with {@link Concurrent}.
+     * <p>
+     * This method runs on its own thread, concurrently with {@link
+     * ChildProcess#run(ChildContext)}, so any state that both use must be thread-safe. It
+     * must not wait for another call to the same child, because that call would in turn
+     * wait for this one.
+     * @param message the message
+     * @return the reply, which must be serializable as JSON, or a {@link
+     * java.util.concurrent.CompletionStage} for it; the next message may be delivered
+     * before such a stage completes
+     * @throws Exception if handling fails; the caller receives the exception's type and
+     * message in a {@link ChildCallException}
      */
     @Nullable Object receive(M message) throws Exception;
 

@@ -2,62 +2,81 @@ package io.processhub;
 
 import java.time.Duration;
 
-/** Says how children move from a member to another one that now owns them. */
+/**
+ * Strategy that determines when and how children move from their current member to a new
+ * owner. Implementations must be thread-safe and must not block.
+ */
 @FunctionalInterface
 public interface MigrationStrategy {
 
     /**
-     * How many more children may begin to move away from this member now.
-     * @param moving children that are on their way
-     * @param waiting children that still have to move
+     * Return how many more children may start to move away from this member now.
+     * @param moving the number of children that are currently moving
+     * @param waiting the number of children that are waiting to move
+     * @return the number of moves to start
      */
     int admit(int moving, int waiting);
 
     /**
-     * How many more children may begin to move away from this member now that it leaves;
-     * as many as ever, unless said otherwise. Cold and hot swap let at least 256 go.
-     * @param moving children that are on their way
-     * @param waiting children that still have to move
+     * Return how many more children may start to move while this member is leaving. By
+     * default, this method delegates to {@link #admit}. The built-in cold swap and hot
+     * swap strategies allow at least 256 concurrent moves.
+     * @param moving the number of children that are currently moving
+     * @param waiting the number of children that are waiting to move
+     * @return the number of moves to start
      */
     default int admitLeaving(int moving, int waiting) {
         return admit(moving, waiting);
     }
 
     /**
-     * Whether the new owner builds a child's bean before the child stops where it is. If
-     * it cannot, the child stays where it is.
+     * Return whether the new owner creates a child's bean before the old instance stops.
+     * If the bean cannot be created, the child stays on its current member.
+     * @return {@code true} for a hot swap, {@code false} (the default) for a cold swap
      */
     default boolean isHot() {
         return false;
     }
 
     /**
-     * Whether a child that moves hot is frozen and hands its state over; otherwise it
-     * goes on beside its successor until that one runs.
+     * Return whether a child pauses and hands over its state during a hot swap.
+     * Otherwise, the old instance keeps running until the new one runs.
+     * @return {@code true} to hand over the state; {@code false} by default
      */
     default boolean handsOver() {
         return false;
     }
 
     /**
-     * Longest time a child goes on beside its successor, if it does not hand over; more
-     * than 0.
+     * Return the maximum time for which the old instance runs alongside the new one in a
+     * hot swap without handover.
+     * @return a positive duration; 5 seconds by default
      */
     default Duration retention() {
         return Duration.ofSeconds(5);
     }
 
-    /** How long the new owner may take to build the bean; more than 0. */
+    /**
+     * Return the time that the new owner may take to create the bean.
+     * @return a positive duration; 10 seconds by default
+     */
     default Duration timeout() {
         return Duration.ofSeconds(10);
     }
 
-    /** Time between two attempts to move a child that could not move; more than 0. */
+    /**
+     * Return the time between attempts to move a child whose move failed or was deferred.
+     * @return a positive duration; 10 seconds by default
+     */
     default Duration retryInterval() {
         return Duration.ofSeconds(10);
     }
 
-    /** How long a child may go on asking for time before it has to move. */
+    /**
+     * Return how long a child may defer a move through {@link Handover#readyToMove()}
+     * before it is moved anyway.
+     * @return the maximum delay; 10 minutes by default
+     */
     default Duration maxDeferTime() {
         return Duration.ofMinutes(10);
     }

@@ -9,9 +9,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member cannot reach enough others, so it may neither start nor stop children. What
- * it knows of them may be out of date. An operation that is already in progress reports a
- * lost quorum with its own exception: use {@link #isCauseOf} to recognize all of them.
+ * Thrown when this member cannot reach enough other members to form a quorum. The member
+ * can then neither start nor stop children, and its view of them may be out of date.
+ * <p>
+ * An operation that is already in progress reports a lost quorum with its own exception.
+ * Use {@link #isCauseOf} to recognize all of these cases.
  */
 public final class NoQuorumException extends ProcessHubException {
 
@@ -20,19 +22,25 @@ public final class NoQuorumException extends ProcessHubException {
 
     private final transient Quorum quorum;
 
+    /**
+     * Create an exception for the given hub.
+     * @param hubId the ID of the hub
+     * @param quorum the member's quorum status
+     */
     public NoQuorumException(String hubId, Quorum quorum) {
-        super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack() + "; starts and stops work again"
-                + " when the network does, or after resetClusterSize if members are gone for good");
+        super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack() + "; children cannot be started or"
+              + " stopped until the quorum is restored. If members are permanently lost, call resetClusterSize().");
         this.quorum = quorum;
     }
 
     /**
      * Return whether an operation failed because the quorum was lost. That is the case if
-     * the failure or one of its causes is a {@code NoQuorumException}, a
-     * {@link ChildCallException} with the reason {@code NO_QUORUM} or from a child that
-     * threw a {@code NoQuorumException}, or a failed start, stop or update with a
-     * {@link ChildError.NoQuorum}.
+     * the failure or one of its causes is a {@code NoQuorumException}, a {@link
+     * ChildCallException} with the reason {@code NO_QUORUM} or from a child that threw a
+     * {@code NoQuorumException}, or a failed start, stop or update with a {@link
+     * ChildError.NoQuorum}.
      * @param failure any exception, including the wrappers that futures throw
+     * @return {@code true} if the failure was caused by a missing quorum
      */
     public static boolean isCauseOf(@Nullable Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -58,7 +66,11 @@ public final class NoQuorumException extends ProcessHubException {
         return errors.stream().anyMatch(ChildError.NoQuorum.class::isInstance);
     }
 
-    /** The quorum that was missed. */
+    /**
+     * Return the member's quorum status at the time of the failure. The status is not
+     * retained when this exception is serialized.
+     * @return the quorum status
+     */
     public Quorum quorum() {
         return this.quorum;
     }

@@ -8,41 +8,52 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Where children belong. Asks the strategies of a hub, changes nothing. May be used from
- * any thread.
+ * Computes the owners of children from the strategies of a hub, without changing
+ * anything. It may be used from any thread.
  *
- * @param distribution who owns a child
- * @param redundancy how many replicas it has
- * @param registry who holds what, as strategies may want to know; read by any thread
- * @param loads how busy members are, from 0 to 1; read by any thread
+ * @param distribution the strategy that selects the owners
+ * @param redundancy the strategy that determines the number of replicas
+ * @param registry the registry from which strategies read the current children and
+ * holders; must be thread-safe
+ * @param loads a function that returns a member's load, from 0 to 1; must be thread-safe
  */
 public record Ownership(DistributionStrategy distribution, RedundancyStrategy redundancy, Hub.Registry registry,
         ToDoubleFunction<MemberId> loads) {
 
-    /** Owners of children if the hub had these members, given eldest first. */
+    /**
+     * Return the owners that children would have if the hub had the given members.
+     * @param specs the children to place
+     * @param members the members, oldest first
+     * @return the owners of each child, in order of preference
+     */
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members) {
         int copies = Math.max(1, this.redundancy.copies(members.size()));
         return this.distribution.owners(specs, new PlannedContext(up(members), copies, this.registry, this.loads));
     }
 
     /**
-     * Share of the children that each member is to own, from 0 to 1; empty if the
-     * strategy cannot tell.
+     * Return the share of the children that each member should own.
+     * @param members the members, oldest first
+     * @return the shares from 0 to 1, or an empty map if the strategy cannot determine
+     * them
      */
     public Map<MemberId, Double> shares(List<Member> members) {
         return this.distribution.shares(up(members));
     }
 
+    @SuppressWarnings("deprecation")
     private static List<Member> up(List<Member> members) {
         return Succession.taking(members);
     }
 
     /**
-     * What would move if members changed: compares the claims that there are with the
-     * owners that there would be.
-     * @param members members that there are, eldest first
-     * @param children rows of all children
-     * @throws IllegalArgumentException if the change does not fit the members
+     * Determine which children would move after a membership change, by comparing the
+     * current claims with the owners after the change.
+     * @param change the hypothetical change
+     * @param members the current members, oldest first
+     * @param children the records of all children
+     * @return the resulting moves
+     * @throws IllegalArgumentException if the change cannot be applied to the members
      */
     public Plan plan(Change change, List<Member> members, Collection<ChildRecord> children) {
         List<ChildSpec> specs = children.stream().map(ChildRecord::spec).toList();
@@ -64,7 +75,10 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
         return new Plan(change, children.size(), moves);
     }
 
-    /** Members that keep what they have leave less room for the owners. */
+    /**
+     * Compute the move of one child. A replica on a member in {@code keeping} stays
+     * there, which leaves one replica fewer for the owners.
+     */
     private static Plan.Move move(ChildRecord row, List<Member> owners, List<MemberId> keeping) {
         List<MemberId> held = row.claims().stream().map(Claim::member).toList();
         List<MemberId> due = owners.stream().map(Member::id).toList();

@@ -4,28 +4,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a spec asks of the members that run its child.
+ * Constraints on the members that may run a child.
  *
- * @param labels what a member must offer, see {@link Member#labels()}; a child waits
- * while no member offers it
- * @param members names of the members the child is bound to, see {@link Member#name()};
- * heeded by the {@code guided} strategy, empty if it is bound to none
+ * @param labels the {@linkplain Member#labels() labels} that a member must have; an
+ * existing child waits while no member has them
+ * @param members the {@linkplain Member#name() names} of the members to which the child
+ * is bound, or an empty list if it is not bound; supported by the {@code guided} strategy
  */
 public record Placement(Map<String, String> labels, List<String> members) {
 
-    /** On any member. */
+    /** The placement that allows any member. */
     public static final Placement ANYWHERE = new Placement(Map.of(), List.of());
 
+    /**
+     * Create a placement with unmodifiable copies of the labels and members.
+     * @throws IllegalArgumentException if a member occurs more than once, or if a member
+     * name or label value contains a NUL character or an unpaired surrogate
+     */
     public Placement {
         labels = Values.sorted(labels);
         members = List.copyOf(members);
         if (members.stream().distinct().count() < members.size()) {
-            throw new IllegalArgumentException("members: " + members + " (expected: each once)");
+            throw new IllegalArgumentException("members: " + members + " (expected: no duplicates)");
         }
         members.forEach((member) -> Values.requireWellFormed("member", member));
     }
 
-    /** Whether a member offers all the labels that are required. */
+    /**
+     * Return whether a member has all required labels. This method does not check {@link
+     * #members()}.
+     * @param member the member to check
+     * @return {@code true} if the member has the labels
+     */
     public boolean admits(Member member) {
         return this.labels.isEmpty() || member.labels().entrySet().containsAll(this.labels.entrySet());
     }

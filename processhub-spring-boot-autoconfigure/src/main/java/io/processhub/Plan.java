@@ -7,27 +7,31 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What would move if the members of a hub changed.
+ * The moves that a change to the members of a hub would cause.
  *
- * @param change what is assumed
- * @param children how many children there are
- * @param moves those that would move, sorted by name
+ * @param change the hypothetical change
+ * @param children the total number of children
+ * @param moves the children that would move, sorted by ID
+ * @see ProcessHubOperations#plan
  */
 public record Plan(Change change, int children, List<Move> moves) {
 
+    /** Create a plan with an unmodifiable copy of the moves. */
     public Plan {
         moves = List.copyOf(moves);
     }
 
     /**
-     * A child that would move.
+     * The move of one child.
      *
-     * @param from members that would run it no more
-     * @param to members that would run it instead, the best owner first; fewer than in
-     * {@code from} if there are too few
+     * @param key the child ID
+     * @param from the members that would stop running the child
+     * @param to the members that would run it instead, in order of preference; fewer than
+     * in {@code from} if there are not enough members
      */
     public record Move(ChildKey key, List<MemberId> from, List<MemberId> to) {
 
+        /** Create a move with unmodifiable copies of the lists. */
         public Move {
             from = List.copyOf(from);
             to = List.copyOf(to);
@@ -35,12 +39,18 @@ public record Plan(Change change, int children, List<Move> moves) {
 
     }
 
-    /** How many children each member would get. */
+    /**
+     * Return how many children each member would gain.
+     * @return the counts by member, without members that would gain none
+     */
     public Map<MemberId, Integer> gains() {
         return count(Move::to);
     }
 
-    /** How many children each member would lose. */
+    /**
+     * Return how many children each member would lose.
+     * @return the counts by member, without members that would lose none
+     */
     public Map<MemberId, Integer> losses() {
         return count(Move::from);
     }

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Children as they are, on members as they are supposed to be.
+ * A {@link DistributionContext} that combines the current children with a hypothetical
+ * set of members.
  *
- * @param members those that would take children, eldest first
- * @param copies how many owners each child would have
- * @param registry who holds what
- * @param loads how busy members are
+ * @param members the members that would accept children, oldest first
+ * @param copies the number of owners that each child would have
+ * @param registry the current children and their holders
+ * @param loads a function that returns a member's load
  */
 record PlannedContext(List<Member> members, int copies, Hub.Registry registry,
         ToDoubleFunction<MemberId> loads) implements DistributionContext {

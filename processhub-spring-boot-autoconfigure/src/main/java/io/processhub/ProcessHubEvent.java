@@ -9,147 +9,201 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened in a hub, as this member saw it. Published as Spring application events.
+ * An event in a hub, as observed by this member. Events are published as Spring
+ * application events and are also delivered to {@link Hook hooks}.
  */
 public sealed interface ProcessHubEvent {
 
-    /** A member runs the hub from now on. Told before any child moves to it. */
+    /**
+     * A member has joined the hub. Published before any child moves to it.
+     *
+     * @param member the member that joined
+     */
     record MemberJoined(Member member) implements ProcessHubEvent {
     }
 
-    /** A member no longer runs the hub. Told before any of its children is taken over. */
+    /**
+     * A member has left the hub. Published before any of its children is taken over.
+     *
+     * @param member the member that left
+     */
     record MemberLeft(Member member) implements ProcessHubEvent {
     }
 
     /**
-     * A row of the registry was added or changed, as far as this member knows. Told only
-     * where someone wants to hear of it, or of all events of a hub: a {@link Hook}, or a
-     * listener that the application context has when it starts.
+     * A record was added to or changed in this member's view of the registry.
+     * <p>
+     * Published only on members that subscribe to this event or to all hub events, with
+     * either a {@link Hook} or a listener that is registered when the application context
+     * starts.
+     *
+     * @param row the new record
      */
     record RegistryInserted(ChildRecord row) implements ProcessHubEvent {
     }
 
     /**
-     * A child was stopped or has done its work; its row of the registry is a tombstone.
-     * Told under the same condition as {@link RegistryInserted}.
+     * A child was stopped or has completed, and its registry record is now a tombstone.
+     * Published under the same condition as {@link RegistryInserted}.
+     *
+     * @param key the child ID
      */
     record RegistryRemoved(ChildKey key) implements ProcessHubEvent {
     }
 
-    /** Children are about to be started on this member. */
+    /**
+     * Children are about to start on this member.
+     *
+     * @param keys the child IDs
+     */
     record ChildrenStarting(List<ChildKey> keys) implements ProcessHubEvent {
 
+        /** Create an event with an unmodifiable copy of the IDs. */
         public ChildrenStarting {
             keys = List.copyOf(keys);
         }
     }
 
-    /** The bean of a child is built on this member, and it runs. */
+    /**
+     * The bean of a child has been created on this member, and the child is running.
+     *
+     * @param key the child ID
+     * @param epoch the epoch of the child's claim
+     * @param incarnation the number of this start under the claim
+     */
     record ChildStarted(ChildKey key, long epoch, int incarnation) implements ProcessHubEvent {
     }
 
-    /** Starts were passed on to a member that owns the children by now. */
+    /**
+     * Start requests were forwarded to another member, which now owns the children.
+     *
+     * @param node the {@linkplain Member#node() cluster node} of that member
+     * @param keys the child IDs
+     */
     record StartsForwarded(String node, List<ChildKey> keys) implements ProcessHubEvent {
 
+        /** Create an event with an unmodifiable copy of the IDs. */
         public StartsForwarded {
             keys = List.copyOf(keys);
         }
     }
 
-    /** Children have moved from this member to another one. */
+    /**
+     * Children have moved from this member to another member.
+     *
+     * @param target the member to which the children moved
+     * @param keys the child IDs
+     */
     record ChildrenMigrated(MemberId target, List<ChildKey> keys) implements ProcessHubEvent {
 
+        /** Create an event with an unmodifiable copy of the IDs. */
         public ChildrenMigrated {
             keys = List.copyOf(keys);
         }
     }
 
     /**
-     * A replica of a child belongs to another member than before. Told on every member,
-     * whichever two it concerns, as soon as that one hears of it; under the same
-     * condition as {@link RegistryInserted}.
+     * A replica of a child has a new holder. Published on every member as soon as it
+     * receives the change, even if it is neither the old nor the new holder, under the
+     * same condition as {@link RegistryInserted}.
      *
-     * @param from who had it
-     * @param to who has it now
-     * @param epoch of the new claim
-     * @param promoted whether it stood by there already, and is active from now on
+     * @param key the child ID
+     * @param from the previous holder
+     * @param to the new holder
+     * @param epoch the epoch of the new claim
+     * @param reason the reason for the change
+     * @param promoted whether the new holder already ran a standby, which is now active
      */
     record ChildMoved(ChildKey key, MemberId from, MemberId to, long epoch, MoveReason reason,
             boolean promoted) implements ProcessHubEvent {
     }
 
     /**
-     * This member is about to change who runs these children, or in which role: to take
-     * them over, to hand them on, or to make another replica the active one. The registry
-     * may refuse, because somebody else was quicker. Nothing waits for who hears of it.
-     * Told under the same condition as {@link RegistryInserted}.
+     * This member is about to change the holders or roles of children: to take them over,
+     * to transfer them, or to promote another replica. The registry may reject the change
+     * if another member changed the record first. The hub does not wait for listeners.
+     * Published under the same condition as {@link RegistryInserted}.
+     *
+     * @param keys the child IDs
      */
     record ClaimsChanging(List<ChildKey> keys) implements ProcessHubEvent {
 
+        /** Create an event with an unmodifiable copy of the IDs. */
         public ClaimsChanging {
             keys = List.copyOf(keys);
         }
     }
 
-    /** Why a child belongs to another member. */
+    /** The reason why a child has a new holder. */
     enum MoveReason {
 
-        /** Its holder is gone. */
+        /** The previous holder has crashed or become unreachable. */
         TAKEOVER,
 
-        /** Its holder leaves, and hands over what it has. */
+        /** The previous holder is leaving and hands over its children. */
         DRAIN,
 
         /**
-         * Its holder stays: members came, went or changed, or someone wanted it moved.
+         * The previous holder remains in the hub. Members have joined, left or changed,
+         * or the move was requested manually.
          */
         PLAN
 
     }
 
     /**
-     * The state of a child was handed over, or could not be.
+     * An attempt to hand over the state of a child has ended, successfully or not.
      *
-     * @param epoch of the claim under which it was exported
-     * @param bytes size of the state that was handed over
-     * @param reason why it could not be; null if it was
+     * @param key the child ID
+     * @param epoch the epoch of the claim under which the state was exported
+     * @param outcome the outcome of the handover
+     * @param bytes the size of the state that was handed over, or 0 if the handover
+     * failed
+     * @param reason the reason for the failure, or {@code null} if the handover succeeded
      */
     record HandoverDelivered(ChildKey key, long epoch, HandoverOutcome outcome, int bytes,
             @Nullable String reason) implements ProcessHubEvent {
     }
 
-    /** What became of the state of a child that was to move. */
+    /** The outcome of handing over the state of a child. */
     enum HandoverOutcome {
 
-        /** It is kept for the new owner, and backed up. */
+        /** The state has been stored and backed up for the new owner. */
         DELIVERED,
 
-        /** The child goes on where it is, with its state. */
+        /** The handover failed, and the child continues on its member with its state. */
         REFUSED,
 
-        /** The child moves, and goes on from its last checkpoint, or anew. */
+        /**
+         * The handover failed, and the child moves anyway. It resumes from its last
+         * checkpoint, or starts from scratch if it has none.
+         */
         WITHOUT_STATE
 
     }
 
     /**
-     * A child that belongs elsewhere stays here for now: it asked for time, its state
-     * cannot be handed over, or the new owner cannot take it. It is tried again.
+     * A child that should move stays on this member for now, because it deferred the
+     * move, its state cannot be handed over, or the new owner cannot accept it. The hub
+     * retries the move.
      *
-     * @param reason why, as a clause
+     * @param key the child ID
+     * @param reason a description of why the move was deferred
      */
     record MigrationDeferred(ChildKey key, String reason) implements ProcessHubEvent {
     }
 
     /**
-     * Members have come or gone, and children are about to follow. Told again if that
-     * happens once more before the {@link RedistributionEnded end}: the two are one.
+     * Members have joined or left, and children are about to be redistributed. Published
+     * again if the membership changes before {@link RedistributionEnded}, in which case
+     * both changes belong to the same redistribution.
      *
-     * @param joined members that may have children now
-     * @param left members that are gone, or are about to leave
+     * @param joined the members that can now receive children
+     * @param left the members that have left or are about to leave
      */
     record RedistributionStarted(List<MemberId> joined, List<MemberId> left) implements ProcessHubEvent {
 
+        /** Create an event with unmodifiable copies of the lists. */
         public RedistributionStarted {
             joined = List.copyOf(joined);
             left = List.copyOf(left);
@@ -157,85 +211,128 @@ public sealed interface ProcessHubEvent {
     }
 
     /**
-     * As far as this member is concerned every child is where it belongs.
+     * The redistribution of children has ended on this member.
      *
-     * @param duration since the first of the changes
-     * @param complete whether that is so; false if it was given up after 60 s, because
-     * children do not end, or nobody can take them
+     * @param duration the time since the first membership change
+     * @param complete {@code true} if all children that concern this member are on their
+     * owners; {@code false} if the hub stopped waiting after 60 seconds because children
+     * did not end or no member could accept them
      */
     record RedistributionEnded(Duration duration, boolean complete) implements ProcessHubEvent {
     }
 
-    /** This member has handed over all its children, and leaves. */
+    /** This member has handed over all its children and is leaving the hub. */
     record DrainCompleted() implements ProcessHubEvent {
     }
 
-    /** The hub stops on this member. */
+    /**
+     * The hub is stopping on this member.
+     *
+     * @param reason a description of why the hub is stopping
+     */
     record HubStopping(String reason) implements ProcessHubEvent {
     }
 
-    /** A child of this member is started again after an incarnation ended. */
+    /**
+     * A child on this member is being restarted after an incarnation ended.
+     *
+     * @param key the child ID
+     * @param epoch the epoch of the child's claim
+     * @param incarnation the number of the new incarnation
+     */
     record ChildRestarted(ChildKey key, long epoch, int incarnation) implements ProcessHubEvent {
     }
 
-    /** A child of this member failed too often and stays down. */
+    /**
+     * A child on this member has been parked because it failed too often.
+     *
+     * @param key the child ID
+     * @param epoch the epoch of the child's claim
+     * @param error the text of the last failure
+     */
     record ChildParked(ChildKey key, long epoch, String error) implements ProcessHubEvent {
     }
 
-    /** A child of this member was told to stop, and its grace is over. */
+    /**
+     * A child on this member was requested to stop and is still running after its grace
+     * period.
+     *
+     * @param key the child ID
+     * @param epoch the epoch of the child's claim
+     * @param stack the stack trace of the child
+     */
     record ChildStuck(ChildKey key, long epoch, String stack) implements ProcessHubEvent {
     }
 
     /**
-     * This member ran a child that belongs to another claim, and stops it. {@code kept}
-     * may be gone again.
+     * This member is stopping its instance of a child because another claim has
+     * superseded the claim of that instance.
+     *
+     * @param key the child ID
+     * @param stoppedEpoch the epoch of the instance that is being stopped
+     * @param kept the surviving claim, or {@code null} if that claim no longer exists
      */
     record DuplicateResolved(ChildKey key, long stoppedEpoch, @Nullable Claim kept) implements ProcessHubEvent {
     }
 
     /**
-     * Somebody wants the sources of children asked soon. Told on every member, whichever
-     * asks them.
+     * A poll of the child sources was requested. Published on every member, regardless of
+     * which one polls the sources.
      */
     record RefreshWanted() implements ProcessHubEvent {
     }
 
     /**
-     * A {@link ChildSource} has failed, was late, or names far fewer children than
-     * before: none is stopped for it. Told on the member that asks, when that begins and
-     * when it changes.
+     * A {@link ChildSource} has failed, was slow, or returned far fewer children than
+     * before, so the hub is not stopping the missing children for now. Published on the
+     * polling member when the condition begins and when it changes.
      *
-     * @param source its name
-     * @param children how many it had
-     * @param missing how many of them it does not name any more
-     * @param reason why that is not believed, as a clause
+     * @param source the name of the source
+     * @param children the number of children that the source had
+     * @param missing the number of those children that it no longer returns
+     * @param reason a description of why the result is not trusted
      */
     record SourceDoubted(String source, int children, int missing, String reason) implements ProcessHubEvent {
     }
 
-    /** A child of a lost member is taken over by this one. */
+    /**
+     * This member is taking over a child from a lost member.
+     *
+     * @param key the child ID
+     * @param epoch the epoch of the new claim
+     */
     record ChildTakenOver(ChildKey key, long epoch) implements ProcessHubEvent {
     }
 
     /**
-     * This member cannot reach enough others: its children stop, and starts and stops are
-     * refused.
+     * This member has lost its quorum. Its children stop, and start and stop requests are
+     * rejected.
+     *
+     * @param visible the number of voters that this member can reach, including itself
+     * @param required the number of voters that form a quorum
      */
     record QuorumLost(int visible, int required) implements ProcessHubEvent {
     }
 
     /**
-     * This member has said how busy it is, and knows this of the others, by boot id: from
-     * 0 to 1.
+     * This member has reported a new sample of its load.
+     *
+     * @param loads the latest known load of each member, from 0 to 1
      */
     record ScoreboardUpdated(Map<MemberId, Double> loads) implements ProcessHubEvent {
 
+        /** Create an event with a sorted, unmodifiable copy of the loads. */
         public ScoreboardUpdated {
             loads = Collections.unmodifiableMap(new TreeMap<>(loads));
         }
     }
 
-    /** This member may run children, for the first time or again. */
+    /**
+     * This member has gained or regained a quorum and may run children.
+     *
+     * @param visible the number of voters that this member can reach, including itself
+     * @param required the number of voters that form a quorum
+     */
     record QuorumRegained(int visible, int required) implements ProcessHubEvent {
     }
 

@@ -10,158 +10,215 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application can ask of a hub. All methods may be called from any thread and
- * none blocks: starts and stops answer a future, the others read what this member knows,
- * without network.
+ * The operations that an application can perform on a hub, implemented by {@link
+ * ProcessHubTemplate}.
+ * <p>
+ * All methods may be called from any thread, and none of them blocks. Operations that
+ * involve other members return a future or take effect asynchronously. Lookups read this
+ * member's local view of the registry, so they need no network access and may be slightly
+ * out of date.
+ * <p>
+ * A child ID that is not a valid {@link ChildKey} causes an {@link
+ * IllegalArgumentException}.
  */
 public interface ProcessHubOperations {
 
-    /** How long calls to children wait for their answers, unless set. */
+    /** The default timeout of calls to children, 10 seconds. */
     Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Starts one child. */
+    /**
+     * Start a child with the default options.
+     * @param spec the child to start
+     * @return a future for the result
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #startAll(Collection, StartOptions)
+     */
     default CompletableFuture<StartResult> start(ChildSpec spec) {
         return startAll(List.of(spec), StartOptions.defaults());
     }
 
-    /** Starts children with the default options. */
+    /**
+     * Start children with the default options.
+     * @param specs the children to start
+     * @return a future for the result
+     * @throws IllegalArgumentException if {@code specs} is empty
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #startAll(Collection, StartOptions)
+     */
     default CompletableFuture<StartResult> startAll(Collection<ChildSpec> specs) {
         return startAll(specs, StartOptions.defaults());
     }
 
     /**
-     * Starts children, each on the member that the distribution strategy names. A child
-     * counts as started when its claim is in the registry and its owner has taken it
-     * under supervision; from then on it is restarted, moved and taken over until it is
-     * stopped. A child with replicas has all of them when the future completes, or an
-     * error that names the members which did not take theirs in time. What was written on
-     * this member can be read on it once the future is complete; the other members
-     * follow.
+     * Start children on the members that the distribution strategy selects.
+     * <p>
+     * A child counts as started once its claim is in the registry and its owner
+     * supervises it. From then on, the hub restarts, moves and takes over the child until
+     * it is stopped. When the future completes, a child with replicas either has all of
+     * them, or has an error that names the members that did not accept theirs in time.
+     * The started children can then be found on this member, and shortly afterwards on
+     * the others.
+     * @param specs the children to start
+     * @param options the start options
+     * @return a future for the result, which reports failures of individual children as
+     * {@linkplain StartResult#errors() errors}
      * @throws IllegalArgumentException if {@code specs} is empty
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     CompletableFuture<StartResult> startAll(Collection<ChildSpec> specs, StartOptions options);
 
-    /** Changes the spec of one child, see {@link #updateAll}. */
+    /**
+     * Update the spec of an existing child.
+     * @param spec the new spec
+     * @return a future for the result
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #updateAll
+     */
     default CompletableFuture<UpdateResult> update(ChildSpec spec) {
         return updateAll(List.of(spec));
     }
 
     /**
-     * Changes the specs of children that exist, each to the one that is given here:
-     * arguments, tags, metadata, restart policy, grace and placement, but not the type.
-     * The children keep their states. Those that run with other arguments are started
-     * anew, once, where they are; those whose placement does not admit their member any
-     * more move; all others run on and notice nothing. The future completes when the
-     * specs are in the registry; what follows is seen a little later. Of two changes of
-     * one child the later one stays, also if they were made on the two sides of a split.
-     * A child that does not exist is answered with {@link ChildError.NotFound}.
+     * Replace the specs of existing children. The arguments, tags, metadata, restart
+     * policy, grace period and placement can change, but the type cannot.
+     * <p>
+     * The children keep their state. A child whose arguments have changed restarts once
+     * on its current member, and a child whose new placement excludes that member moves.
+     * All other children continue undisturbed. Of two updates to the same child, the
+     * later one wins, even if they were made on opposite sides of a network partition.
+     * @param specs the new specs
+     * @return a future that completes when the specs are in the registry, possibly before
+     * the resulting restarts and moves; a child that does not exist is reported as {@link
+     * ChildError.NotFound}
      * @throws IllegalArgumentException if {@code specs} is empty
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     default CompletableFuture<UpdateResult> updateAll(Collection<ChildSpec> specs) {
         throw new UnsupportedOperationException("updateAll");
     }
 
-    /** Stops one child. */
+    /**
+     * Stop a child, on whichever member it runs.
+     * @param id the child ID
+     * @return a future for the result
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #stopAll
+     */
     default CompletableFuture<StopResult> stop(String id) {
         return stopAll(List.of(id));
     }
 
     /**
-     * Stops children wherever they run. The future completes when they have ended, or
-     * with an error for each that has not 10 s after the longest of their graces
-     * ({@link ChildSpec#shutdown()}). A stop wins over a restart or a move that is going
-     * on.
-     * @throws IllegalArgumentException if {@code ids} is empty, or one of them is blank
-     * or too long
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Stop children, on whichever members they run. A stop takes precedence over a
+     * restart or move that is in progress.
+     * @param ids the child IDs
+     * @return a future that completes when the children have ended, or at the latest 10
+     * seconds after the longest of their {@linkplain ChildSpec#shutdown() grace periods},
+     * with an error for each child that has not ended
+     * @throws IllegalArgumentException if {@code ids} is empty, or an ID is blank or too
+     * long
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     CompletableFuture<StopResult> stopAll(Collection<String> ids);
 
     /**
-     * Moves a child to another member, as the migration strategy says. Of a child with
-     * replicas the active one moves. The future completes when the child belongs to the
-     * member, or with a {@link ChildMoveException} that says why it goes on where it is.
-     * The child stays there until members come or go; then it goes where the distribution
-     * strategy wants it.
-     * @param member the member, see {@link #members()}
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Move a child to another member, using the migration strategy. If the child has
+     * replicas, the active one moves. The child stays on the target until a member joins
+     * or leaves, and then returns to the owner that the distribution strategy selects.
+     * @param id the child ID
+     * @param member the target, one of {@link #members()}
+     * @return a future that completes when the target holds the child, or fails with a
+     * {@link ChildMoveException} that explains why the child was not moved
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     CompletableFuture<Void> move(String id, MemberId member);
 
     /**
-     * Hands all children of this member over to the others; then this member leaves the
-     * hub, until the hub is stopped and started again, and lookups here are not kept up
-     * to date any more. The application runs on. The future completes when nothing is
-     * left here.
+     * Hand over all children of this member to the other members, and then leave the hub.
+     * The application keeps running, but lookups on this member are no longer kept up to
+     * date. To rejoin, call {@link #stopHub()} and then {@link #startHub()}.
+     * @return a future that completes when no children remain on this member
      */
     CompletableFuture<Void> drain();
 
     /**
-     * Keeps new children away from this member: those it has stay, but no others are
-     * started on it, move to it or are taken over by it. It votes as before. That lasts
-     * until {@link #uncordon()}, or until its hub ends. While all members are cordoned,
-     * starts are refused, and nobody takes over the children of a member that is lost.
-     * Returns at once.
-     * @throws HubNotRunningException if the hub does not run
+     * Stop assigning children to this member. The member keeps its current children and
+     * continues to vote, but no other children start on it, move to it or are taken over
+     * by it. This lasts until {@link #uncordon()} is called or the hub stops on this
+     * member.
+     * <p>
+     * While all members are cordoned, start requests are rejected and the children of a
+     * lost member are not taken over. This method returns immediately.
+     * @throws HubNotRunningException if the hub is not running on this member
      */
     void cordon();
 
     /**
-     * Lets this member take children again; its share of them comes to it.
-     * @throws HubNotRunningException if the hub does not run
+     * Let this member accept children again after {@link #cordon()}. Its share of the
+     * children moves to it.
+     * @throws HubNotRunningException if the hub is not running on this member
      */
     void uncordon();
 
     /**
-     * Gives this member another share of the children, relative to the others, until its
-     * hub ends. What it then has too many of moves to the others, what it has too few of
-     * moves here, if the distribution strategy moves children when members join;
-     * {@link #plan} says which. Returns at once.
-     * @param weight more than 0, at most 1000; 1 unless configured
-     * @throws IllegalArgumentException if it is not
-     * @throws HubNotRunningException if the hub does not run
+     * Change this member's share of the children relative to the other members, until the
+     * hub stops on this member. If the distribution strategy moves children when members
+     * join, children move to or from this member to match the new share. Use {@link
+     * #plan} to preview the moves. This method returns immediately.
+     * @param weight the new weight; greater than 0 and at most 1000 (members have weight
+     * 1 unless {@code processhub.cluster.weight} is set)
+     * @throws IllegalArgumentException if the weight is out of range
+     * @throws HubNotRunningException if the hub is not running on this member
      */
     void changeWeight(double weight);
 
     /**
-     * Lets every child stay where it runs, on all members, until {@link #resumeMoves()}:
-     * during an incident, or while members are restarted one after the other. Children of
-     * members that leave or are lost go to others all the same, and {@link #move} moves a
-     * child. Holds for members that come later, too, as long as one is left that knows of
-     * it. Returns at once.
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Pause the automatic moves of children on all members until {@link #resumeMoves()}
+     * is called, for example during an incident or a rolling restart. The children of
+     * members that leave or are lost still go to other members, and {@link #move} still
+     * works.
+     * <p>
+     * The pause also applies to members that join later, as long as at least one member
+     * that knows of it remains. This method returns immediately.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     default void pauseMoves() {
         throw new UnsupportedOperationException("pauseMoves");
     }
 
-    /** Lets children go where they belong again, after {@link #pauseMoves()}. */
+    /**
+     * Resume the automatic moves of children after {@link #pauseMoves()}.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     */
     default void resumeMoves() {
         throw new UnsupportedOperationException("resumeMoves");
     }
 
     /**
-     * Lets every child go where the distribution strategy wants it, on all members that
-     * this one sees: those that were moved by hand go back. Strategies that leave
-     * children where they are leave them there now, too. Returns at once.
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Move every child to the owner that the distribution strategy selects, on all
+     * members that are visible to this member. This undoes manual moves, unless the
+     * strategy leaves running children where they are. This method returns immediately.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     void rebalance();
 
     /**
-     * Has every {@link ChildSource} asked soon which children should run, on the member
-     * that does so: after a row was inserted, for example. Returns at once; use
-     * {@link #refreshAsync()} to wait for the result.
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Request that the polling member poll every {@link ChildSource} soon, for example
+     * after a row was inserted into a table. This method returns immediately. Use {@link
+     * #refreshAsync()} to wait for the result.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     default void refresh() {
         throw new UnsupportedOperationException("refresh");
@@ -174,7 +231,7 @@ public interface ProcessHubOperations {
      * confirmation. Commit your changes first: the sources are polled on other threads.
      * @return a future that fails with a {@link ProcessHubException} if a source throws,
      * or if the refresh takes more than 30 seconds
-     * @throws HubNotRunningException if the hub does not run
+     * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
     default CompletableFuture<Void> refreshAsync() {
@@ -182,179 +239,292 @@ public interface ProcessHubOperations {
     }
 
     /**
-     * Stops the hub on this member, as the end of the application does: its children are
-     * handed over to the others, or end where there are none, within the shutdown
-     * timeout; then this member leaves the hub. The application and its other hubs run
-     * on. The future completes when that is done; at once if the hub does not run.
+     * Stop the hub on this member, as an application shutdown does. Within {@code
+     * processhub.shutdown-timeout}, the member hands over its children, or ends them if
+     * there is no other member. It then leaves the hub. The application and its other
+     * hubs keep running.
+     * @return a future that completes when the hub has stopped, or immediately if it is
+     * not running
      */
     CompletableFuture<Void> stopHub();
 
     /**
-     * Starts the hub on this member again: as another member for the others, with a boot
-     * id of its own. Its share of the children comes back, those that run nowhere run
-     * again, and those of the configuration are started unless they exist. The future
-     * completes when the hub runs; at once if it does so already. It fails with an
-     * {@link IllegalStateException} if the cluster is lost for good, or if a child of the
-     * time before has not ended.
+     * Start the hub on this member again after {@link #stopHub()}. The member joins as a
+     * new member with a new boot ID. It receives its share of the children, children that
+     * are not running anywhere resume, and the children in the configuration are started
+     * unless they already exist.
+     * @return a future that completes when the hub is running, or immediately if it
+     * already is; it fails with an {@link IllegalStateException} if the cluster is
+     * permanently lost, or if a child from the previous run has not ended
      */
     CompletableFuture<Void> startHub();
 
     /**
-     * Starts a child anew on the member that holds it, of several replicas a parked one,
-     * else the active one: a parked one gets another try, one that waits for its restart
-     * is started at once, one that runs is stopped first. Its failures are forgotten.
-     * Returns at once; where it is, the child shows by its state and incarnation.
-     * @throws IllegalArgumentException if there is no such child, or no member holds it
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Restart a child on the member that holds it, and reset its failure count. A parked
+     * child gets another attempt, a child that is waiting for a restart starts
+     * immediately, and a running child is stopped first. If the child has replicas, a
+     * parked one is restarted, or otherwise the active one.
+     * <p>
+     * This method returns immediately. The state and incarnation of the child's {@link
+     * Claim} show the progress.
+     * @param id the child ID
+     * @throws IllegalArgumentException if the child does not exist or no member holds it
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     void restart(String id);
 
     /**
-     * The child of this name. After a start that was answered with
-     * {@link ChildError.TimedOut} or {@link ChildError.NoQuorum} this is final 10 s
-     * later, on the member that was asked to start it: a child that is absent then is
-     * stopped should it come all the same.
+     * Find a child by its ID.
+     * <p>
+     * After a start has failed with {@link ChildError.TimedOut} or {@link
+     * ChildError.NoQuorum}, this method gives the final outcome 10 seconds later, on the
+     * member that requested the start. If the child is absent then but starts later, the
+     * hub stops it.
+     * @param id the child ID
+     * @return the child's record, or empty if there is no such child
      */
     Optional<ChildRecord> find(String id);
 
     /**
-     * Where the active replica of a child is, and under which epoch; of several that are
-     * active the one that has been for longest. Empty if there is no such child, or if
-     * none is active at the moment.
+     * Return the claim of a child's active replica, which identifies its member and
+     * epoch. If several replicas are active, return the one that has been active the
+     * longest.
+     * @param id the child ID
+     * @return the claim, or empty if the child does not exist or currently has no active
+     * replica
      */
     default Optional<Claim> activeReplica(String id) {
         return find(id).flatMap(ChildRecord::active);
     }
 
     /**
-     * All children, sorted by id. Copies: for many children, prefer
-     * {@link #children(Scope, String, int)}.
+     * Return all children. This method copies the whole list, so prefer {@link
+     * #children(Scope, String, int)} if there are many children.
+     * @return the records, sorted by ID
      */
     default List<ChildRecord> children() {
         return children(Scope.GLOBAL);
     }
 
-    /** The children of a scope, sorted by id. */
+    /**
+     * Return all children in the given scope.
+     * @param scope whether to return the children of all members or only of this member
+     * @return the records, sorted by ID
+     */
     default List<ChildRecord> children(Scope scope) {
         return children(scope, "", Integer.MAX_VALUE);
     }
 
     /**
-     * The next {@code limit} children of a scope whose names come after {@code after},
-     * sorted by id.
+     * Return one page of the children in the given scope.
+     * @param scope whether to return the children of all members or only of this member
+     * @param after the ID after which the page starts, or an empty string for the first
+     * page
+     * @param limit the maximum number of children to return
+     * @return the records, sorted by ID
      */
     List<ChildRecord> children(Scope scope, String after, int limit);
 
-    /** The children with this tag, sorted by id; found by an index. */
+    /**
+     * Return the children that have the given tag. The lookup uses an index.
+     * @param tag the tag
+     * @return the records, sorted by ID
+     */
     List<ChildRecord> withTag(String tag);
 
-    /** The children with this value of metadata, sorted by id; found by an index. */
+    /**
+     * Return the children that have the given metadata entry. The lookup uses an index.
+     * @param name the metadata key
+     * @param value the metadata value
+     * @return the records, sorted by ID
+     */
     List<ChildRecord> withMetadata(String name, String value);
 
     /**
-     * Tells a child something, wherever it runs, without expecting a reply: as
-     * {@link #ask(String, Object, Class, Duration)} with 10 s. The future completes when
-     * the child has handled it; whoever does not care need not wait.
+     * Send a message to a child without expecting a reply. The guarantees of {@link
+     * #ask(String, Object, Class, Duration)} apply, with a timeout of 10 seconds. The
+     * caller does not have to wait for the future.
+     * @param id the child ID
+     * @param message the message
+     * @return a future that completes when the child has handled the message, or fails
+     * with a {@link ChildCallException}
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     default CompletableFuture<Void> tell(String id, Object message) {
         return ask(id, message, Void.class, DEFAULT_CALL_TIMEOUT);
     }
 
-    /** Asks a child, wherever it runs, and waits for the reply for at most 10 s. */
+    /**
+     * Send a message to a child and return its reply, with a timeout of 10 seconds.
+     * @param <R> the reply type
+     * @param id the child ID
+     * @param message the message
+     * @param reply the reply type
+     * @return a future that completes with the reply, or fails with a {@link
+     * ChildCallException}
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #ask(String, Object, Class, Duration)
+     */
     default <R> CompletableFuture<R> ask(String id, Object message, Class<R> reply) {
         return ask(id, message, reply, DEFAULT_CALL_TIMEOUT);
     }
 
     /**
-     * Asks a child that is a {@link MessageReceiver}, wherever it runs. Calls of this
-     * member to one child are carried out in the order in which they were made, each at
-     * most once. While the child moves, restarts, or is taken over, they wait. Message
-     * and reply travel as JSON; within a JVM they are copied in the same way, unless
-     * nobody can change them (text, numbers, times, enums, records of these).
-     * @param timeout longest time for all of it
-     * @return the reply; or fails with a {@link ChildCallException}
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Send a message to a child that implements {@link MessageReceiver}, on whichever
+     * member it runs, and return its reply.
+     * <p>
+     * Calls from this member to one child are executed in the order in which they were
+     * made, and each at most once. They wait while the child moves, restarts or is taken
+     * over. The message and the reply are transferred as JSON. Within one JVM, they are
+     * copied in the same way unless they are immutable (strings, numbers, time values,
+     * enums, and records of these).
+     * @param <R> the reply type
+     * @param id the child ID
+     * @param message the message
+     * @param reply the reply type
+     * @param timeout the total timeout of the call, including any time spent waiting
+     * @return a future that completes with the reply, or fails with a {@link
+     * ChildCallException}
+     * @throws IllegalArgumentException if the timeout is not positive or exceeds 365 days
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     <R extends @Nullable Object> CompletableFuture<R> ask(String id, Object message, Class<R> reply, Duration timeout);
 
-    /** Asks every replica of a child, and waits for each reply for at most 10 s. */
+    /**
+     * Send a message to every replica of a child, with a timeout of 10 seconds for each
+     * reply.
+     * @param <R> the reply type
+     * @param id the child ID
+     * @param message the message
+     * @param reply the reply type
+     * @return a future for each replica's reply, by member
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #askAll(String, Object, Class, Duration)
+     */
     default <R> Map<MemberId, CompletableFuture<R>> askAll(String id, Object message, Class<R> reply) {
         return askAll(id, message, reply, DEFAULT_CALL_TIMEOUT);
     }
 
     /**
-     * Asks every replica of a child that is a {@link MessageReceiver}, those that stand
-     * by too. Other than {@link #ask}, this asks the replicas that this member knows of
-     * at the moment, once each: it does not wait for one that moves or restarts, and
-     * keeps no order with other calls.
-     * @param timeout longest time for each reply
-     * @return the replies to come, by the members that have a replica; each may fail with
-     * a {@link ChildCallException} of its own; empty if the child runs nowhere
-     * @throws HubNotRunningException if the hub does not run
-     * @throws NoQuorumException if too few members are together
+     * Send a message to every replica of a child that implements {@link MessageReceiver},
+     * including standbys. Unlike {@link #ask}, this method sends the message once to each
+     * replica that this member currently knows of. It does not wait for a replica that is
+     * moving or restarting, and it is not ordered with other calls.
+     * @param <R> the reply type
+     * @param id the child ID
+     * @param message the message
+     * @param reply the reply type
+     * @param timeout the timeout for each reply
+     * @return a future for each replica's reply, by member, each of which may fail with
+     * its own {@link ChildCallException}; empty if the child is not running anywhere
+     * @throws IllegalArgumentException if the timeout is not positive or exceeds 365 days
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
      */
     <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(String id, Object message, Class<R> reply,
             Duration timeout);
 
     /**
-     * A child as an interface that its class implements: each method is a call to it,
-     * with the guarantees of {@link #ask(String, Object, Class, Duration)}. Methods that
-     * return a {@link CompletableFuture} answer at once, the others (void ones too) when
-     * the child has answered, and throw {@link ChildCallException}. Those that return a
-     * type of Reactor's call the child when somebody subscribes. Calls wait for 10 s,
-     * unless {@link CallTimeout} says otherwise. Cheap; may be kept and used by any
-     * thread.
-     * @throws IllegalArgumentException if {@code api} is no interface, or none of its
-     * methods can be answered by a child
+     * Create a proxy that calls a child through an interface that the child's class
+     * implements. Each invocation has the guarantees of {@link #ask(String, Object,
+     * Class, Duration)}, and a timeout of 10 seconds unless {@link CallTimeout} specifies
+     * another.
+     * <p>
+     * Methods that return a {@link CompletableFuture} return immediately, and methods
+     * that return a Reactor type call the child on subscription. All other methods,
+     * including {@code void} methods, block until the child has responded and throw
+     * {@link ChildCallException} if the call fails.
+     * <p>
+     * The proxy is cheap to create, thread-safe and reusable.
+     * @param <T> the interface type
+     * @param api an interface that the child implements
+     * @param id the child ID
+     * @return the proxy
+     * @throws IllegalArgumentException if {@code api} is not an interface, or has no
+     * method that a child can serve
      */
     <T> T client(Class<T> api, String id);
 
-    /** A child as an interface, with a timeout for each call. */
+    /**
+     * Create a proxy that calls a child through an interface, with the given timeout.
+     * @param <T> the interface type
+     * @param api an interface that the child implements
+     * @param id the child ID
+     * @param timeout the timeout of each call
+     * @return the proxy
+     * @throws IllegalArgumentException if {@code api} is not an interface or has no
+     * method that a child can serve, or if the timeout is not positive or exceeds 365
+     * days
+     * @see #client(Class, String)
+     */
     <T> T client(Class<T> api, String id, Duration timeout);
 
-    /** Members of the hub that this member sees, eldest first, itself included. */
+    /**
+     * Return the members of the hub that are visible to this member, including itself.
+     * @return the members, oldest first
+     */
     List<Member> members();
 
-    /** This member. */
+    /**
+     * Return this member.
+     * @return the local member
+     */
     Member localMember();
 
     /**
-     * What would move if the members changed in this way, and nothing else happened.
-     * @throws IllegalArgumentException if the change does not fit the members there are
+     * Determine which children would move if the given change were the only change to the
+     * hub. This method changes nothing.
+     * @param change the hypothetical change
+     * @return the resulting moves
+     * @throws IllegalArgumentException if the change cannot be applied to the current
+     * members
      */
     Plan plan(Change change);
 
-    /** Whether the hub runs on this member. */
+    /**
+     * Return whether the hub is running on this member.
+     * @return {@code true} if the hub is running
+     */
     boolean isAlive();
 
-    /** How many members must be together, and whether they are. */
+    /**
+     * Return how many voters form a quorum, and whether this member has one.
+     * @return the current quorum status
+     */
     Quorum quorum();
 
     /**
-     * Whether this member may run no children because it cannot reach enough others.
-     * Lookups are answered all the same, from what was known before: they may be out of
-     * date.
+     * Return whether this member may not run children because it has no quorum. Lookups
+     * still work in that case, but their results may be out of date.
+     * @return {@code true} if this member has no quorum
      */
     default boolean isPartitioned() {
         return !quorum().held();
     }
 
     /**
-     * Whether children of this member move, or are taken over by it, because members have
-     * come or gone; for 60 s at most. Starts and stops need not wait for that: whoever
-     * owns a child decides, and claims see to it that none runs twice.
+     * Return whether this member is moving or taking over children because members have
+     * joined or left. This state lasts for at most 60 seconds. Despite the name, starts
+     * and stops do not have to wait: each child's owner decides, and claims prevent a
+     * child from running twice.
+     * @return {@code true} during a redistribution
      */
     boolean isLocked();
 
     /**
-     * Says how many members the cluster has from now on, after some were lost for good.
-     * Every member that this one sees follows. Those it does not see must really be gone:
-     * otherwise both sides of a split may run the same children.
-     * @param members 1 or more
+     * Declare the size of the cluster after members have been permanently lost. All
+     * members that are visible to this member adopt the new size.
+     * <p>
+     * <b>Make sure that the missing members are really down.</b> If they are only
+     * disconnected, both sides of the partition may run the same children.
+     * @param members the new number of members, at least 1
      * @throws IllegalArgumentException if {@code members} is less than 1
-     * @throws HubNotRunningException if the hub does not run
+     * @throws HubNotRunningException if the hub is not running on this member
      */
     void resetClusterSize(int members);
 

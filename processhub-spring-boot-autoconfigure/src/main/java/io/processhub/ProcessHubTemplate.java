@@ -13,13 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entry point for applications: inject it where children are started, stopped or looked
- * up.
+ * The main entry point for applications. Inject the auto-configured bean to start, stop,
+ * find and call children. The template is thread-safe, and {@link ProcessHubOperations}
+ * describes its operations.
  */
 public class ProcessHubTemplate implements ProcessHubOperations {
 
     private final Hub hub;
 
+    /**
+     * Create a template for the given hub.
+     * @param hub the hub to delegate to
+     */
     public ProcessHubTemplate(Hub hub) {
         this.hub = hub;
     }

@@ -1,22 +1,25 @@
 package io.processhub;
 
 /**
- * Whether this member may run children, as of now.
+ * A snapshot of whether this member has the quorum that it needs to run children.
  *
- * @param held whether enough members have confirmed it lately; always true if none are
- * required
- * @param visible voting members that this one sees, itself included
- * @param required voting members that must be together; 0 if every side of a split runs
- * on
+ * @param held whether enough voters have recently confirmed this member's lease; always
+ * {@code true} if no quorum is required
+ * @param visible the number of voters that this member can reach, including itself
+ * @param required the number of voters that form a quorum, or 0 if every side of a
+ * network partition keeps running
  */
 public record Quorum(boolean held, int visible, int required) {
 
     /**
-     * What there is too little of, as a clause: members, or confirmations of the lease.
+     * Describe why the quorum is not held: either too few voters are visible, or too few
+     * have confirmed the lease.
+     * @return a clause for use in messages, which is meaningful only if the quorum is not
+     * held
      */
     public String lack() {
         return (this.visible < this.required)
-                ? this.visible + " of the " + this.required + " voting members that must be together are visible"
+                ? this.visible + " of the " + this.required + " voting members required for a quorum are visible"
                 : this.visible + " voting members are visible, but fewer than the required " + this.required
                         + " have confirmed in time that children may run here";
     }

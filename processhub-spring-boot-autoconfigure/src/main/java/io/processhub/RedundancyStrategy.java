@@ -1,35 +1,46 @@
 package io.processhub;
 
 /**
- * Says how many replicas a child has, and what each of them is: either all are active, or
- * the first owner's is and the others stand by. Must answer the same on every member, and
- * at any time.
+ * Strategy that determines the number of replicas of each child and their roles. Either
+ * all replicas are active, or the first owner's replica is active and the others are
+ * standbys. An implementation must return the same results on every member and at all
+ * times. It must be thread-safe and must not block.
  */
 public interface RedundancyStrategy {
 
     /**
-     * Number of replicas of each child.
-     * @param members number of members that run the hub; any number from 1 on, as the hub
-     * also asks what would be
-     * @return at least 1; if there are fewer members, each has one
+     * Return the number of replicas of each child.
+     * @param members the number of members that run the hub; it can be any positive
+     * number, because the hub also evaluates hypothetical cluster sizes
+     * @return the number of replicas, at least 1; if there are fewer members, each member
+     * runs one replica
      */
     int copies(int members);
 
     /**
-     * Role of the replica of the n-th owner, counted from 0, as long as nothing has
-     * happened; the first one is active.
+     * Return the initial role of a replica, before any promotion. The first owner's
+     * replica is active.
+     * @param owner the zero-based position of the replica's member among the owners
+     * @return the role
      */
     Role role(int owner);
 
     /**
-     * Whether at most one replica of a child may be active: then another one takes its
-     * place when it is lost, and under a quorum strategy only a quorum makes it active.
+     * Return whether at most one replica of a child may be active. If so, another replica
+     * takes its place when it is lost, and under a quorum strategy only a quorum can
+     * activate a replica.
+     * @return {@code true} if there is at most one active replica; by default derived
+     * from {@link #copies} and {@link #role}
      */
     default boolean hasOneActive() {
         return copies(Integer.MAX_VALUE) == 1 || role(1) == Role.PASSIVE;
     }
 
-    /** Whether a child that is {@link RoleAware} is told when it gets this role. */
+    /**
+     * Return whether a {@link RoleAware} child is notified when it gets the given role.
+     * @param role the new role
+     * @return {@code true} to notify the child; {@code false} by default
+     */
     default boolean signals(Role role) {
         return false;
     }

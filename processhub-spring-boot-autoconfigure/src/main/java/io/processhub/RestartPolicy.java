@@ -3,58 +3,74 @@ package io.processhub;
 import java.time.Duration;
 
 /**
- * What follows the end of an incarnation that nobody asked to stop.
+ * Determines what happens when a child ends without having been requested to stop.
  *
- * @param mode which ends call for a restart
- * @param maxRestarts restarts within {@code within} that are allowed; one more is too
- * many; 0 or more
- * @param within window in which restarts are counted; more than 0
- * @param backoff delays before the restarts
- * @param escalation what becomes of a child that has failed too often
+ * @param mode the kinds of termination that cause a restart
+ * @param maxRestarts the number of restarts that are allowed within the window before the
+ * failure is escalated; 0 or more
+ * @param within the window in which restarts are counted; positive and at most 365 days
+ * @param backoff the delays before restarts
+ * @param escalation what happens to a child that exceeds the limit
  */
 public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff backoff, Escalation escalation) {
 
     /**
-     * Permanent; 100 restarts within 4 s; delays from 100 ms, doubled up to 30 s, give or
-     * take a fifth. With these delays nothing fails that often, so a child is tried again
-     * for ever.
+     * The default policy: {@link Mode#PERMANENT}, at most 100 restarts within 4 seconds,
+     * and {@link Backoff#DEFAULT}. With these delays, a child never reaches the limit, so
+     * it is restarted indefinitely.
      */
     public static final RestartPolicy DEFAULT = new RestartPolicy(Mode.PERMANENT, 100, Duration.ofSeconds(4),
             Backoff.DEFAULT);
 
-    /** Which ends of an incarnation call for a restart. */
+    /** The kinds of termination that cause a restart. */
     public enum Mode {
 
-        /** All of them. */
+        /** Restart the child whether it fails or returns normally. */
         PERMANENT,
 
-        /** Failures; a child that returns is removed. */
+        /** Restart the child if it fails, and remove it if it returns normally. */
         TRANSIENT,
 
-        /** None; the child is removed. */
+        /** Never restart the child. Remove it when it ends. */
         TEMPORARY
 
     }
 
-    /** What becomes of a child that has failed too often. */
+    /** The action to take when a child exceeds its restart limit. */
     public enum Escalation {
 
-        /** It stays down until someone acts. */
+        /**
+         * Park the child: it stays down until it is restarted manually or moves to
+         * another member.
+         */
         PARK,
 
         /**
-         * The member that would own it next tries it, with no failures counted. If it
-         * fails too often there as well, or there is no such member, it stays down.
+         * Try the child on the member that would own it next, with a reset failure count.
+         * Park it if it also exceeds the limit there, or if there is no such member.
          */
         RELOCATE
 
     }
 
-    /** Policy that parks a child that has failed too often. */
+    /**
+     * Create a policy that parks a child that exceeds the restart limit.
+     * @param mode the kinds of termination that cause a restart
+     * @param maxRestarts the number of restarts that are allowed within the window
+     * @param within the window in which restarts are counted
+     * @param backoff the delays before restarts
+     * @throws IllegalArgumentException if {@code maxRestarts} or {@code within} is out of
+     * range
+     */
     public RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff backoff) {
         this(mode, maxRestarts, within, backoff, Escalation.PARK);
     }
 
+    /**
+     * Create a policy.
+     * @throws IllegalArgumentException if {@code maxRestarts} or {@code within} is out of
+     * range
+     */
     public RestartPolicy {
         if (maxRestarts < 0) {
             throw new IllegalArgumentException("max-restarts: " + maxRestarts + " (expected: 0 or more)");
@@ -62,30 +78,48 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
         Values.requirePositive("within", within);
     }
 
+    /**
+     * Return a copy of this policy with the given mode.
+     * @param mode the kinds of termination that cause a restart
+     * @return the modified copy
+     */
     public RestartPolicy withMode(Mode mode) {
         return new RestartPolicy(mode, this.maxRestarts, this.within, this.backoff, this.escalation);
     }
 
+    /**
+     * Return a copy of this policy with the given escalation.
+     * @param escalation what happens to a child that exceeds the limit
+     * @return the modified copy
+     */
     public RestartPolicy withEscalation(Escalation escalation) {
         return new RestartPolicy(this.mode, this.maxRestarts, this.within, this.backoff, escalation);
     }
 
     /**
-     * Growing delays, as in Spring's {@code ExponentialBackOff}, spread by a jitter.
+     * Exponential backoff with jitter, similar to Spring's {@code ExponentialBackOff}.
      *
-     * @param initial delay before the first restart; 0 or more
-     * @param multiplier factor from one delay to the next; at least 1
-     * @param max longest delay before jitter; at least {@code initial}
-     * @param jitter share by which a delay may be longer or shorter, from 0 to 1
+     * @param initial the delay before the first restart; 0 or more
+     * @param multiplier the factor by which each delay grows, from 1 to 1000
+     * @param max the maximum delay before jitter is applied; at least {@code initial} and
+     * at most 365 days
+     * @param jitter the fraction by which a delay may be longer or shorter, from 0 to 1
      */
     public record Backoff(Duration initial, double multiplier, Duration max, double jitter) {
 
-        /** From 100 ms, doubled up to 30 s, give or take a fifth. */
+        /**
+         * The default backoff, which starts at 100 ms and doubles up to 30 seconds, with
+         * 20% jitter.
+         */
         public static final Backoff DEFAULT = new Backoff(Duration.ofMillis(100), 2, Duration.ofSeconds(30), 0.2);
 
-        /** Restarts at once. */
+        /** A backoff that restarts without delay. */
         public static final Backoff NONE = new Backoff(Duration.ZERO, 1, Duration.ZERO, 0);
 
+        /**
+         * Create a backoff.
+         * @throws IllegalArgumentException if a value is out of range
+         */
         public Backoff {
             if (!max.isZero()) {
                 Values.requirePositive("backoff.max", max);

@@ -1,12 +1,14 @@
 package io.processhub;
 
-/** What a replica is to the other replicas of its child. */
+/** The role of a replica among the replicas of its child. */
 public enum Role {
 
-    /** Does the work. */
+    /** The replica does the work. */
     ACTIVE,
 
-    /** Stands by. */
+    /**
+     * The replica is a standby: it runs, but should not do the work until it is promoted.
+     */
     PASSIVE
 
 }

@@ -1,20 +1,26 @@
 package io.processhub;
 
 /**
- * Child that wants to be told of its role, by implementing this beside
- * {@link ChildProcess}. Which roles it is told is set by {@code signal} of the redundancy
- * strategy; by default it is told none, and reads {@link ChildContext#role()}.
+ * Implemented by a {@link ChildProcess} that is notified of its role. The property {@code
+ * processhub.redundancy.replication.signal}, or {@link RedundancyStrategy#signals} of a
+ * custom strategy, selects the roles for which it is notified. By default, there are no
+ * notifications, and a child reads {@link ChildContext#role()} instead.
  */
 public interface RoleAware {
 
     /**
-     * The role of this replica, as it is now: told before {@code run} begins and after
-     * each change, on a virtual thread of the child, one call at a time and in order.
-     * {@code run} goes on meanwhile; it sees the new role and the new epoch already. The
-     * thread is interrupted when the child has to stop, and the child has not ended
-     * before this has. But {@code run} may have returned by then: release what is
-     * acquired here when the bean is destroyed, which is after both, and not at the end
-     * of {@code run}. What it throws is logged and changes nothing.
+     * Receive the current role of this replica, before {@code run} begins and after each
+     * change. Notifications are delivered one at a time and in order, on a separate
+     * thread of the child. Meanwhile, {@code run} continues and already sees the new role
+     * and epoch.
+     * <p>
+     * The thread is interrupted when the child has to stop, and the child does not count
+     * as ended until this method has returned. However, {@code run} may return earlier.
+     * Release resources that this method acquires when the bean is destroyed, which
+     * happens after both have returned, rather than at the end of {@code run}.
+     * @param role the current role
+     * @throws Exception if the callback fails; the exception is logged and has no other
+     * effect
      */
     void onRole(Role role) throws Exception;
 

@@ -1,12 +1,12 @@
 package io.processhub;
 
-/** Whose children are meant. */
+/** Selects the children that {@link ProcessHubOperations#children(Scope)} returns. */
 public enum Scope {
 
-    /** Those of every member. */
+    /** All children of the hub. */
     GLOBAL,
 
-    /** Those this member has a claim for. */
+    /** The children for which this member holds a claim. */
     LOCAL
 
 }

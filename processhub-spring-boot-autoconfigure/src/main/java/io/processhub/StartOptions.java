@@ -8,37 +8,38 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * How a start goes about it. Immutable; the methods named after a part answer a changed
- * copy.
+ * Options for starting children. Begin with {@link #defaults()}. Options are immutable,
+ * so methods such as {@link #timeout(Duration)} return a modified copy.
  *
- * @param timeout how long the answer of each member is awaited; more than 0
- * @param checkExisting whether one id that exists already refuses the whole call;
- * otherwise the others start
- * @param onFailure what becomes of the started ones if others fail
- * @param logFailures whether what could not be started is also logged, as a warning; ids
- * that exist already never are
- * @param tags added to the tags of every spec
- * @param metadata added to the metadata of every spec, which wins where both name a value
- * @param mapping names of the members that children are bound to, by their ids; for the
- * {@code guided} strategy
- * @param afterCommit whether children that are started in a transaction wait until it has
- * been committed, see {@link #afterCommit(boolean)}
- * @param awaitBuilt whether the answer waits until the children are built and begin to
- * run; one that cannot be built is then a failure, and is not started again
+ * @param timeout how long to wait for each member's response; positive and at most 365
+ * days
+ * @param checkExisting whether the whole request is rejected if any of its IDs already
+ * exists; otherwise, the remaining children are started
+ * @param onFailure what happens to the started children if others fail to start
+ * @param logFailures whether failures are also logged as warnings; IDs that already exist
+ * are never logged
+ * @param tags the tags to add to every spec
+ * @param metadata the metadata to add to every spec; a spec's own entries take precedence
+ * @param mapping the names of the members to which children are bound, by child ID, for
+ * the {@code guided} strategy
+ * @param afterCommit whether a start within a transaction waits for the commit; see
+ * {@link #afterCommit(boolean)}
+ * @param awaitBuilt whether the result waits until the children's beans have been created
+ * and begin to run; see {@link #awaitBuilt(boolean)}
  */
 public record StartOptions(Duration timeout, boolean checkExisting, OnFailure onFailure, boolean logFailures,
         Set<String> tags, Map<String, String> metadata, Map<String, List<String>> mapping, boolean afterCommit,
         boolean awaitBuilt) {
 
-    /** What becomes of the started children of a call if others of it fail. */
+    /** What happens to the started children of a request if others fail to start. */
     public enum OnFailure {
 
-        /** They go on. */
+        /** The started children keep running. */
         CONTINUE,
 
         /**
-         * They are stopped again, and what was not answered does not happen later: it is
-         * as if the failed ones had never been started.
+         * The started children are stopped, and starts that received no response do not
+         * take effect later. No child of the request remains.
          */
         ROLLBACK
 
@@ -47,12 +48,28 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     private static final StartOptions DEFAULTS = new StartOptions(Duration.ofSeconds(10), true, OnFailure.CONTINUE,
             true, Set.of(), Map.of(), Map.of());
 
-    /** Options of a start that waits for no transaction, and for no child to be built. */
+    /**
+     * Create options that wait neither for a transaction nor for the creation of beans.
+     * @param timeout how long to wait for each member's response
+     * @param checkExisting whether an existing ID causes the whole request to be rejected
+     * @param onFailure what happens to the started children if others fail to start
+     * @param logFailures whether failures are logged
+     * @param tags the tags to add to every spec
+     * @param metadata the metadata to add to every spec
+     * @param mapping the names of the members to which children are bound, by child ID
+     * @throws IllegalArgumentException if the timeout is out of range, or a child is
+     * mapped to no members
+     */
     public StartOptions(Duration timeout, boolean checkExisting, OnFailure onFailure, boolean logFailures,
             Set<String> tags, Map<String, String> metadata, Map<String, List<String>> mapping) {
         this(timeout, checkExisting, onFailure, logFailures, tags, metadata, mapping, false, false);
     }
 
+    /**
+     * Create options with sorted, unmodifiable copies of the collections.
+     * @throws IllegalArgumentException if the timeout is out of range, or a child is
+     * mapped to no members
+     */
     public StartOptions {
         Values.requirePositive("timeout", timeout);
         tags = Values.sorted(tags);
@@ -60,32 +77,62 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
         mapping = Values.sortedLists(mapping);
     }
 
-    /** 10 s; refuses ids that exist; continues on failures, and logs them. */
+    /**
+     * Return the default options: the timeout is 10 seconds, an existing ID causes the
+     * whole request to be rejected, and failures are logged but not rolled back.
+     * @return the default options
+     */
     public static StartOptions defaults() {
         return DEFAULTS;
     }
 
+    /**
+     * Return a copy of these options with the given timeout.
+     * @param timeout how long to wait for each member's response
+     * @return the modified copy
+     * @throws IllegalArgumentException if the timeout is not positive or exceeds 365 days
+     */
     public StartOptions timeout(Duration timeout) {
         return new StartOptions(timeout, this.checkExisting, this.onFailure, this.logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
+    /**
+     * Return a copy of these options that specifies how existing IDs are handled.
+     * @param checkExisting {@code true} to reject the whole request if any of its IDs
+     * already exists, {@code false} to start the remaining children
+     * @return the modified copy
+     */
     public StartOptions checkExisting(boolean checkExisting) {
         return new StartOptions(this.timeout, checkExisting, this.onFailure, this.logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
+    /**
+     * Return a copy of these options with the given failure handling.
+     * @param onFailure what happens to the started children if others fail to start
+     * @return the modified copy
+     */
     public StartOptions onFailure(OnFailure onFailure) {
         return new StartOptions(this.timeout, this.checkExisting, onFailure, this.logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
-    /** Whether failures are logged; to be turned off where they are expected. */
+    /**
+     * Return a copy of these options that specifies whether failures are logged.
+     * @param logFailures {@code false} to suppress logging when failures are expected
+     * @return the modified copy
+     */
     public StartOptions logFailures(boolean logFailures) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, logFailures, this.tags, this.metadata,
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
+    /**
+     * Return a copy of these options that adds a tag to every spec.
+     * @param tag the tag to add
+     * @return the modified copy
+     */
     public StartOptions tag(String tag) {
         Set<String> more = new LinkedHashSet<>(this.tags);
         more.add(tag);
@@ -93,6 +140,13 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
+    /**
+     * Return a copy of these options that adds a metadata entry to every spec that does
+     * not already have the key.
+     * @param name the metadata key
+     * @param value the metadata value
+     * @return the modified copy
+     */
     public StartOptions metadata(String name, String value) {
         Map<String, String> more = new TreeMap<>(this.metadata);
         more.put(name, value);
@@ -100,12 +154,25 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
                 this.mapping, this.afterCommit, this.awaitBuilt);
     }
 
-    /** Binds a child of the call to members by their names, one for each copy. */
+    /**
+     * Return a copy of these options that binds a child to the given members. This
+     * requires the {@code guided} distribution strategy.
+     * @param id the child ID
+     * @param members the {@linkplain Member#name() member names}, one for each replica
+     * @return the modified copy
+     * @throws IllegalArgumentException if {@code members} is empty
+     */
     public StartOptions mapping(String id, List<String> members) {
         return mapping(Map.of(id, members));
     }
 
-    /** Binds children of the call, by their ids, to members by their names. */
+    /**
+     * Return a copy of these options that binds several children to members. This
+     * requires the {@code guided} distribution strategy.
+     * @param members the {@linkplain Member#name() member names} by child ID
+     * @return the modified copy
+     * @throws IllegalArgumentException if a child is mapped to no members
+     */
     public StartOptions mapping(Map<String, List<String>> members) {
         Map<String, List<String>> more = new TreeMap<>(this.mapping);
         more.putAll(members);
@@ -114,10 +181,12 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Whether the start belongs to the transaction of Spring in which it is called, if
-     * there is one: the children start when it has been committed. If it is rolled back
-     * they do not, and the answer is cancelled. The answer cannot be awaited within the
-     * transaction.
+     * Return a copy of these options that specifies whether the start waits for the
+     * current Spring transaction, if there is one. If so, the children start after the
+     * commit. After a rollback, they do not start and the future is canceled. Do not wait
+     * for the future inside the transaction.
+     * @param afterCommit {@code true} to start the children after the commit
+     * @return the modified copy
      */
     public StartOptions afterCommit(boolean afterCommit) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, this.logFailures, this.tags,
@@ -125,8 +194,12 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
     }
 
     /**
-     * Whether to wait until the children are built: then what their constructors throw is
-     * answered, and {@link OnFailure#ROLLBACK} heeds it.
+     * Return a copy of these options that specifies whether the result waits until the
+     * children's beans have been created and begin to run. If so, a child whose
+     * constructor throws an exception is reported as an error, is not restarted, and
+     * triggers {@link OnFailure#ROLLBACK} if that is selected.
+     * @param awaitBuilt {@code true} to wait for the beans
+     * @return the modified copy
      */
     public StartOptions awaitBuilt(boolean awaitBuilt) {
         return new StartOptions(this.timeout, this.checkExisting, this.onFailure, this.logFailures, this.tags,

@@ -3,46 +3,54 @@ package io.processhub;
 import java.lang.reflect.Type;
 
 /**
- * How the state of children becomes bytes, and state again, perhaps on another member and
- * in a later version of the application. An application bean of this type takes the place
- * of the built-in one, which writes JSON; it must be the same on all members. Called from
- * any thread.
+ * Converts the state of children to and from bytes. The bytes may be read on another
+ * member, and by a later version of the application.
+ * <p>
+ * A bean of this type replaces the built-in JSON serializer. All members must use the
+ * same serializer, and it must be thread-safe.
+ *
+ * @see Handover
  */
 public interface StateSerializer {
 
     /**
-     * States of this type are about to be written or read for the first time on this
-     * member. Their children still run, and do not wait for what takes long only once.
-     * Does nothing unless said otherwise; what it throws is ignored.
-     * @param type the {@code S} of a child's {@link Handover}
-     * @throws Exception if there cannot be such states
+     * Prepare to write or read states of the given type for the first time on this
+     * member. This method is called while the children are still running, so that
+     * one-time initialization does not delay a handover. The default implementation does
+     * nothing.
+     * @param type the state type of a child's {@link Handover}
+     * @throws Exception if the type is not supported; the hub ignores the exception
      */
     default void prepare(Type type) throws Exception {
-        // an implementation without caches has nothing to do
+        // An implementation without caches has nothing to prepare.
     }
 
     /**
-     * The bytes of a state.
-     * @return an array that nobody changes afterwards
-     * @throws Exception if it cannot be written
+     * Serialize a state.
+     * @param state the state to serialize
+     * @return the bytes, which must not be modified afterwards
+     * @throws Exception if the state cannot be serialized
      */
     byte[] serialize(Object state) throws Exception;
 
     /**
-     * The bytes of a state whose type is known. Unless said otherwise it does not matter.
-     * @param type the {@code S} of the child's {@link Handover}
-     * @return an array that nobody changes afterwards
-     * @throws Exception if it cannot be written
+     * Serialize a state whose declared type is known. The default implementation ignores
+     * the type and delegates to {@link #serialize(Object)}.
+     * @param state the state to serialize
+     * @param type the state type of the child's {@link Handover}
+     * @return the bytes, which must not be modified afterwards
+     * @throws Exception if the state cannot be serialized
      */
     default byte[] serialize(Object state, Type type) throws Exception {
         return serialize(state);
     }
 
     /**
-     * The state of which these are the bytes.
-     * @param type the {@code S} of the child's {@link Handover}
-     * @return not null
-     * @throws Exception if they cannot be read as that
+     * Deserialize a state.
+     * @param bytes the serialized state
+     * @param type the state type of the child's {@link Handover}
+     * @return the state, never {@code null}
+     * @throws Exception if the bytes cannot be read as that type
      */
     Object deserialize(byte[] bytes, Type type) throws Exception;
 

@@ -6,31 +6,40 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What became of a stop. May be read any number of times.
+ * The immutable result of a stop request.
  *
- * @param stopped children that no longer run anywhere, with the members that ran them; in
- * the order of the call
- * @param errors what failed, one entry for each child
+ * @param stopped the children that no longer run anywhere, in the order of the request,
+ * each with the members that ran it
+ * @param errors one error for each child that could not be stopped
  */
 public record StopResult(Map<ChildKey, List<MemberId>> stopped, List<ChildError> errors) {
 
+    /** Create a result with unmodifiable copies of the collections. */
     public StopResult {
         stopped = Collections.unmodifiableMap(new LinkedHashMap<>(stopped));
         errors = List.copyOf(errors);
     }
 
+    /**
+     * Return whether all children were stopped.
+     * @return {@code true} if there are no errors
+     */
     public boolean isOk() {
         return this.errors.isEmpty();
     }
 
-    /** Ids of the stopped children. */
+    /**
+     * Return the IDs of the stopped children.
+     * @return the IDs, in the order of the request
+     */
     public List<String> ids() {
         return this.stopped.keySet().stream().map(ChildKey::value).toList();
     }
 
     /**
-     * This result if all were stopped.
-     * @throws ChildStopException if one was not
+     * Return this result, or throw an exception if it contains errors.
+     * @return this result
+     * @throws ChildStopException if there is at least one error
      */
     public StopResult orThrow() {
         if (!isOk()) {

@@ -6,22 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who takes the place of whom while the members of an application are replaced, one after
- * the other, by those of another version. Strategies place children by the places of
- * members, which are their names at first. A newcomer takes the place of a member that
- * has yet to be replaced: children that would have gone there go to the newcomer, and
- * those that run there follow when that member leaves. So a child mostly moves once, and
- * not once more to each newcomer.
+ * Determines which new member replaces which old member during a rolling upgrade.
+ * <p>
+ * Strategies place children by each member's {@linkplain Member#place() place}, which is
+ * initially its name. A joining member with a newer application version takes the place
+ * of a member that has not been replaced yet, and becomes its successor. The successor
+ * receives the children that would have been placed on the old member and, when that
+ * member leaves, the children that were running there. Most children therefore move only
+ * once, rather than once for each joining member.
+ *
+ * @deprecated This class is an implementation detail and was never meant for
+ * applications. A {@link DistributionStrategy} already receives only the members that
+ * accept children, and can read {@link Member#place()}.
  */
+@Deprecated
 public final class Succession {
 
     private Succession() {
     }
 
     /**
-     * Members that take children, eldest first. Those whose successor is here keep what
-     * they have, and get nothing.
-     * @param members all, eldest first
+     * Return the members that accept children. A member whose successor has joined keeps
+     * its children but receives no new ones.
+     * @param members all members, oldest first
+     * @return the members that accept children, oldest first
      */
     public static List<Member> taking(List<Member> members) {
         if (members.stream().map((member) -> member.application().version()).distinct().limit(2).count() < 2) {
@@ -43,8 +51,9 @@ public final class Succession {
     }
 
     /**
-     * Somebody leaves whom nobody was to succeed: whoever waits for another member goes
-     * first, since that one stays.
+     * Assign a successor to a leaving member that has none. A new member that is waiting
+     * to replace a member that is not leaving yet takes the leaving member's place
+     * instead.
      */
     private static List<Member> succeeded(Member leaving, List<Member> members) {
         for (Member heir : members) {
@@ -61,7 +70,7 @@ public final class Succession {
         return members.stream().anyMatch((member) -> !member.isLeaving() && heir.equals(successor(member, members)));
     }
 
-    /** Who is to have what a member has; null if nobody is. */
+    /** Return the successor of a member, or {@code null} if it has none. */
     private static @Nullable Member successor(Member member, List<Member> members) {
         for (Member other : members) {
             if (other.isUp() && other.place().equals(member.place())
@@ -73,8 +82,12 @@ public final class Succession {
     }
 
     /**
-     * The place of a member among others, as it is now that one of them may leave, or
-     * that two sides of a split have met, of which each had somebody there.
+     * Return the current place of a member. The place can change when another member
+     * starts to leave, or when a network partition heals and each side had a member in
+     * the same place.
+     * @param self the member whose place to determine
+     * @param members all members, oldest first
+     * @return the place
      */
     public static String placeOf(Member self, List<Member> members) {
         List<Member> taking = taking(members);
@@ -88,8 +101,11 @@ public final class Succession {
     }
 
     /**
-     * The place of a member that begins to take children: that of the eldest one which it
-     * is to replace; else its own.
+     * Return the place of a member that starts to accept children.
+     * @param self the member whose place to determine
+     * @param members all members, oldest first
+     * @return the place of the oldest member that it is to replace, or otherwise a place
+     * of its own
      */
     public static String firstPlaceOf(Member self, List<Member> members) {
         List<Member> others = members.stream()
@@ -105,7 +121,10 @@ public final class Succession {
                 : freePlaceOf(self, others);
     }
 
-    /** Whether another member has a place; the one before at the same address has not. */
+    /**
+     * Return whether another member occupies a place. An earlier member with the same
+     * address as {@code self} does not count.
+     */
     private static boolean isAt(String place, Member other, Member self) {
         return other.place().equals(place) && !other.name().equals(self.name());
     }

@@ -4,48 +4,54 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Says how changes of the registry reach the views of the other members. Whatever it
- * says, a row that arrives late never replaces a newer one, and what was missed is found
- * by comparison.
+ * Strategy that determines how registry changes reach the views of the other members.
+ * With any strategy, a delayed record never replaces a newer one, and members detect
+ * missed changes by periodically comparing their views. Implementations must be
+ * thread-safe and must not block.
  */
 public interface SynchronizationStrategy {
 
     /**
-     * Members to which changes go: those this member has made, at once; those it has
-     * heard of, in each of its {@link #rounds}. Whoever holds a claim of a child hears of
-     * it at once in any case.
-     * @param others all other members, eldest first
-     * @param seed another number each time and on each member, for whoever leaves the
-     * choice to chance; the same seed must give the same choice
+     * Select the members to send changes to. This member sends its own changes
+     * immediately, and forwards received changes in each of its {@link #rounds}. A member
+     * that holds a claim for a child always receives that child's changes immediately.
+     * @param others all other members, oldest first
+     * @param seed a seed for random selection, which differs between calls and between
+     * members; the same seed must produce the same selection
+     * @return the recipients
      */
     List<Member> recipients(List<Member> others, long seed);
 
     /**
-     * Time between two comparisons of this member's view with those of others, which find
-     * what was missed.
+     * Return the time between comparisons of this member's view with those of other
+     * members, which detect missed changes.
+     * @return the comparison interval
      */
     Duration syncInterval();
 
     /**
-     * Rounds in which each member passes on a change that is new to it; none if 0, unless
-     * a strategy says otherwise.
-     * @param members number of members
+     * Return the number of rounds in which each member forwards a change that is new to
+     * it.
+     * @param members the number of members
+     * @return the number of rounds, or 0 (the default) to disable forwarding
      */
     default int rounds(int members) {
         return 0;
     }
 
     /**
-     * Time between two rounds: 100 ms, unless a strategy says otherwise; more than 0, at
-     * most 365 days.
+     * Return the time between two rounds.
+     * @return a positive duration of at most 365 days; 100 ms by default
      */
     default Duration interval() {
         return Duration.ofMillis(100);
     }
 
     /**
-     * Whether a member that knows nothing yet is given a full copy when it first compares
-     * itself with others; otherwise it is given what still differs at a later comparison.
+     * Return whether a joining member with an empty view receives a full copy of the
+     * registry at its first comparison. Otherwise, it receives the remaining differences
+     * at a later comparison.
+     * @return {@code true} (the default) to send a full copy
      */
     default boolean fillsNewcomers() {
         return true;

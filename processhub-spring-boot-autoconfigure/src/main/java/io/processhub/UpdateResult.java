@@ -3,30 +3,40 @@ package io.processhub;
 import java.util.List;
 
 /**
- * What became of a change of specs. May be read any number of times.
+ * The immutable result of an update request.
  *
- * @param updated children whose specs are now as asked for, in the order of the call
- * @param errors what failed, one entry for each child
+ * @param updated the children that now have the requested spec, in the order of the
+ * request
+ * @param errors one error for each child that could not be updated
  */
 public record UpdateResult(List<ChildKey> updated, List<ChildError> errors) {
 
+    /** Create a result with unmodifiable copies of the lists. */
     public UpdateResult {
         updated = List.copyOf(updated);
         errors = List.copyOf(errors);
     }
 
+    /**
+     * Return whether all children were updated.
+     * @return {@code true} if there are no errors
+     */
     public boolean isOk() {
         return this.errors.isEmpty();
     }
 
-    /** Ids of the children whose specs are now as asked for. */
+    /**
+     * Return the IDs of the children that now have the requested spec.
+     * @return the IDs, in the order of the request
+     */
     public List<String> ids() {
         return this.updated.stream().map(ChildKey::value).toList();
     }
 
     /**
-     * This result if all were changed.
-     * @throws ChildUpdateException if one was not
+     * Return this result, or throw an exception if it contains errors.
+     * @return this result
+     * @throws ChildUpdateException if there is at least one error
      */
     public UpdateResult orThrow() {
         if (!isOk()) {

@@ -12,19 +12,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Copies of what callers pass in: unmodifiable, in a stable order, small when empty. */
+/**
+ * Validates values that callers pass in and makes defensive copies of them. The copies
+ * are unmodifiable, have a stable order, and are compact when empty.
+ */
 final class Values {
 
     /**
-     * Longest duration of a setting: what is longer would overflow somewhere, and means
-     * for ever.
+     * The maximum duration of a setting. Longer durations could overflow in calculations
+     * and would effectively mean forever.
      */
     private static final Duration LONGEST = Duration.ofDays(365);
 
     private Values() {
     }
 
-    /** Refuses a duration that is not more than 0, or longer than a year. */
+    /** Reject a duration that is not positive or exceeds a year. */
     static void requirePositive(String name, Duration value) {
         if (!value.isPositive() || value.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0, at most 365 days)");
@@ -32,8 +35,8 @@ final class Values {
     }
 
     /**
-     * Refuses text with half a surrogate pair, which would come out of UTF-8 as another
-     * text, and with NUL, for which databases refuse everything that is stored with it.
+     * Reject text that contains an unpaired surrogate, which does not survive UTF-8
+     * encoding, or a NUL character, which makes databases reject the whole write.
      */
     static void requireWellFormed(String name, String text) {
         if (text.indexOf('\0') >= 0) {
@@ -42,11 +45,11 @@ final class Values {
         }
         if (!wellFormed(text).equals(text)) {
             throw new IllegalArgumentException(
-                    name + ": '" + wellFormed(text) + "' (expected: text without half a surrogate pair)");
+                    name + ": '" + wellFormed(text) + "' (expected: text without unpaired surrogates)");
         }
     }
 
-    /** The text as it comes out of UTF-8. */
+    /** Return the text as it would be after a UTF-8 round trip. */
     static String wellFormed(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {

@@ -40,7 +40,7 @@ class ResultsTest {
                 List.of(new ChildError.AlreadyExists(B, List.of(claim(SECOND)))), true);
         assertThat(result.status()).isEqualTo(StartResult.Status.ERROR);
         assertThatExceptionOfType(ChildStartException.class).isThrownBy(result::orThrow)
-            .withMessage("1 not started: child 'b' exists already, on m2; the others were stopped again")
+            .withMessage("1 child not started: child 'b' already exists, on m2; the other children were rolled back")
             .satisfies((ex) -> assertThat(ex.result()).isSameAs(result));
     }
 
@@ -52,8 +52,8 @@ class ResultsTest {
         StopResult result = new StopResult(Map.of(), errors);
         assertThat(result.isOk()).isFalse();
         assertThatExceptionOfType(ChildStopException.class).isThrownBy(result::orThrow)
-            .withMessage("1000 not stopped: there is no child 'k0'; there is no child 'k1'; there is no child 'k2';"
-                    + " and 997 more");
+            .withMessage("1000 children not stopped: there is no child 'k0'; there is no child 'k1';"
+                    + " there is no child 'k2'; and 997 more");
     }
 
     @Test
@@ -70,13 +70,14 @@ class ResultsTest {
                 new ChildError.UnknownType(A, "feed", List.of()), new ChildError.InvalidArgs(A, "interval: -1s"),
                 new ChildError.TimedOut(A, "m1"), new ChildError.Refused(A, "no member takes children")))
             .extracting(ChildError::message)
-            .containsExactly("child 'a' exists already, on no member at the moment",
-                    "child 'a' stands more than once in the call; the first one counts",
+            .containsExactly("child 'a' already exists, but is not assigned to a member",
+                    "child 'a' occurs more than once in the request; only the first is used",
                     "child 'a' has the unknown type 'fedd' (known: feed, cleaner)",
                     "child 'a' has the unknown type 'feed' (known: none; is a class annotated with @HubProcess in a"
                             + " scanned package?)",
-                    "args of child 'a': interval: -1s",
-                    "child 'a': no answer in time from m1; what was asked may still happen, look again with find",
+                    "invalid arguments for child 'a': interval: -1s",
+                    "child 'a': timed out waiting for m1; the operation may still take effect, so check the outcome"
+                            + " with find()",
                     "child 'a': no member takes children");
     }
 

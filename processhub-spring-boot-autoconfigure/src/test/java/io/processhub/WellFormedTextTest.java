@@ -13,7 +13,7 @@ class WellFormedTextTest {
     @Test
     void halfASurrogatePairIsRefusedInNames() {
         assertThatIllegalArgumentException().isThrownBy(() -> ChildKey.of("c" + HALF))
-            .withMessage("child id: 'c?' (expected: text without half a surrogate pair)");
+            .withMessage("child id: 'c?' (expected: text without unpaired surrogates)");
         assertThatIllegalArgumentException().isThrownBy(() -> ChildSpec.of("c", "type", null).tag(HALF))
             .withMessageContaining("tag: '?'");
         assertThatIllegalArgumentException().isThrownBy(() -> ChildSpec.of("c", "type", null).metadata("n", HALF))

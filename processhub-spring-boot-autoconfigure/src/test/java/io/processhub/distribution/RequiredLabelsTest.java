@@ -59,8 +59,8 @@ class RequiredLabelsTest {
     void aStartThatIsBoundToMembersIsRefusedAndNotRunElsewhere(DistributionStrategy strategy) {
         ChildSpec bound = Crowd.specs(1).getFirst().boundTo(List.of("127.0.0.1:5701"));
         assertThat(strategy.refusals(List.of(bound), new Crowd(MEMBERS, 1)).values())
-            .containsExactly("bound to [127.0.0.1:5701], which the distribution strategy does not heed"
-                    + " (expected: the strategy guided)");
+            .containsExactly("bound to [127.0.0.1:5701], which the distribution strategy does not support"
+                    + " (expected: the guided strategy)");
     }
 
 }

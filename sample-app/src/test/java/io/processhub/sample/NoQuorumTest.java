@@ -28,7 +28,7 @@ class NoQuorumTest extends OneMemberTest {
     private static final String PORT = "processhub.cluster.port";
 
     private static final String WHY = "hub 'uptime-monitor' has no quorum on this member: 1 of the 2 voting"
-            + " members that must be together are visible; starts and stops work again when the network does";
+            + " members required for a quorum are visible; children cannot be started or stopped";
 
     NoQuorumTest() throws IOException {
     }

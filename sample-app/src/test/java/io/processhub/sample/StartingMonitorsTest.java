@@ -102,9 +102,9 @@ class StartingMonitorsTest extends OneMemberTest {
         this.api.postJson(json("a", "1s"));
         String holder = member().path("id").asString();
         Api.Answer alone = this.api.postJson(json("a", "1s"));
-        problem(alone, 409, "child 'a' exists already, on " + holder);
+        problem(alone, 409, "child 'a' already exists, on " + holder);
         Api.Answer together = this.api.postJson("[" + json("a", "1s") + "," + json("b", "1s") + "]");
-        problem(together, 409, "1 of 2 monitors were not started; the first: child 'a' exists already");
+        problem(together, 409, "1 of 2 monitors were not started; the first: child 'a' already exists");
         assertThat(together.list("outcomes"))
             .extracting((outcome) -> outcome.path("id").asString() + " " + outcome.path("outcome").asString() + " on "
                     + outcome.path("member").asString())

@@ -87,6 +87,7 @@ final class PlacementReport {
                 + (placement.members().isEmpty() ? "" : "; it is bound to " + placement.members()) + ".";
     }
 
+    @SuppressWarnings("deprecation")
     private String place(Claim claim, List<MemberId> owners) {
         MemberId holder = claim.member();
         String here = ((claim.role() == Role.PASSIVE) ? "It stands by on " : "It is on ") + holder;

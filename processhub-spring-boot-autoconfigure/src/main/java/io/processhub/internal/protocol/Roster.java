@@ -25,6 +25,7 @@ final class Roster {
 
     private @Nullable Map<String, Member> byAddress;
 
+    @SuppressWarnings("deprecation")
     Roster(List<Member> members) {
         this.members = List.copyOf(members);
         this.taking = List.copyOf(Succession.taking(this.members));

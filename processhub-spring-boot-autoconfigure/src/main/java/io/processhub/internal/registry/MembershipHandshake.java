@@ -144,6 +144,7 @@ public final class MembershipHandshake {
      * Cordon or uncordon this member. A member that begins to accept children is assigned
      * its place among the other members (see {@link Succession}).
      */
+    @SuppressWarnings("deprecation")
     public void cordon(boolean on) {
         List<Member> members = this.member.directory().members();
         change((self) -> on ? self.withStatus(Member.Status.CORDONED) : self.isUp() ? self
@@ -155,6 +156,7 @@ public final class MembershipHandshake {
      */
     private void keepPlace() {
         Member self = this.member.directory().self();
+        @SuppressWarnings("deprecation")
         String place = Succession.placeOf(self, this.member.directory().members());
         if (!place.equals(self.place())) {
             this.member.directory().change((member) -> member.withPlace(place));

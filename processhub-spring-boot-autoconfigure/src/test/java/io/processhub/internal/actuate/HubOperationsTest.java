@@ -84,7 +84,7 @@ class HubOperationsTest {
                     400 | start              | {"id": "a"}        | type: not set (expected: a child type)
                     400 | start              | {"id": "a", "type": "idel"} | idel
                     400 | start              | {"id": "a", "type": "idle", "args": "{"} | a
-                    409 | start              | {"id": "c00001", "type": "doomed"} | exists already
+                    409 | start              | {"id": "c00001", "type": "doomed"} | already exists
                     400 | weight             | {}                 | weight: not set (expected: a number more than 0, at most 1000)
                     400 | weight             | {"weight": 0}      | weight: 0.0 (expected: more than 0, at most 1000)
                     404 | restrat            | {"id": "parked"}   | did you mean 'restart'?

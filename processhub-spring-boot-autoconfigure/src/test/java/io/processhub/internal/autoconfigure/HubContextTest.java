@@ -86,7 +86,7 @@ class HubContextTest {
         assertThat(result.ids()).containsExactly("good");
         assertThat(result.errors()).extracting(ChildError::message)
             .containsExactlyInAnyOrder("child 'lost' has the unknown type 'tikker' (known: failing, ticker)",
-                    "args of child 'odd': [] (expected: an object with interval, count)");
+                    "invalid arguments for child 'odd': [] (expected: an object with interval, count)");
     }
 
     @Test

@@ -151,7 +151,7 @@ class PlanTest {
                 .withMessage("leave: other (expected: one of [" + alone.id() + "])");
             assertThatIllegalArgumentException()
                 .isThrownBy(() -> alone.template.plan(Change.join(alone.hub.localMember().name())))
-                .withMessageEndingWith("(expected: an address of which no member is here)");
+                .withMessageEndingWith("(expected: an address that no current member uses)");
             assertThatIllegalArgumentException().isThrownBy(() -> Change.weight(alone.id(), 0))
                 .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
         }
