@@ -18,6 +18,7 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionOn;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import io.processhub.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.hazelcast.HazelcastRequirements;
 import io.processhub.internal.hazelcast.ListedMembers;
 import io.processhub.internal.hazelcast.LocalMembers;
 import io.processhub.internal.hazelcast.MemberLog;
@@ -38,8 +39,6 @@ import io.processhub.runtime.RegistryStore;
  * application's.
  */
 public final class HazelcastConfigs {
-
-    public static final String SHUTDOWN_HOOK = "hazelcast.shutdownhook.enabled";
 
     /** No interface lists them, and Hazelcast asks only there. */
     private static final Pattern UNLISTED = Pattern.compile("127(?!\\.0\\.0\\.1$)(\\.\\d+){3}");
@@ -170,8 +169,8 @@ public final class HazelcastConfigs {
         HazelcastClock.install();
         config.getSerializationConfig().addDataSerializableFactory(WireType.FACTORY_ID, new WireFactory());
         HazelcastCluster.tellProtocol(config);
-        if (config.getProperty(SHUTDOWN_HOOK) == null) {
-            config.setProperty(SHUTDOWN_HOOK, "false");
+        if (config.getProperty(HazelcastRequirements.SHUTDOWN_HOOK) == null) {
+            config.setProperty(HazelcastRequirements.SHUTDOWN_HOOK, "false");
         }
         addMap(config, REGISTRIES, backups, HigherEpochMergePolicy.class);
         addMap(config, STATES, backups, NewerStateMergePolicy.class);

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
@@ -17,10 +18,11 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.RegistryMap;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -86,7 +88,7 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
         this.hub.members()
             .stream()
             .filter((member) -> !member.id().equals(this.hub.localMember().id()))
-            .forEach((member) -> this.context.getBean(Cluster.class).send(member.node(), message));
+            .forEach((member) -> new HazelcastCluster(hazelcast(), hubId()).send(member.node(), message));
         return "sent";
     }
 
@@ -94,7 +96,7 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
     private String command(String kind, String child) {
         RegistryCommand command = (RegistryCommand) make(RegistryCommand.class, kind, ChildKey.of(child));
         try {
-            this.context.getBean(RegistryMap.class).apply(List.of(command)).toCompletableFuture().join();
+            new HazelcastRegistryMap(hazelcast(), hubId()).apply(List.of(command)).toCompletableFuture().join();
             return "";
         }
         catch (CompletionException ex) {
@@ -156,6 +158,14 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
             this.count.set(state);
         }
 
+    }
+
+    private HazelcastInstance hazelcast() {
+        return this.context.getBean("processHubHazelcastInstance", HazelcastInstance.class);
+    }
+
+    private String hubId() {
+        return this.context.getBean(HubSettings.class).hubId();
     }
 
 }

@@ -38,7 +38,7 @@ class StartIT {
             await().untilAsserted(() -> assertThat(members)
                 .allSatisfy((api) -> assertThat(api.get("/monitors/demo-ok").body().at("/results/0/status").asInt())
                     .isEqualTo(200)));
-            assertThat(first.log()).contains("hub 'uptime-monitor' runs on")
+            assertThat(first.log()).contains("Hub 'uptime-monitor' runs on")
                 .doesNotContain(" WARN ", " ERROR ", " c.h.", "com.hazelcast.system");
         }
     }

@@ -14,7 +14,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The properties that decide which beans the auto-configurations define. The names of
- * several hubs, the primary hub and their durability are not among them, because
+ * several hubs, the primary hub and durability are not among them, because
  * {@link HubRegistrar} runs again when the application starts.
  */
 enum BeanSwitch {
@@ -22,8 +22,6 @@ enum BeanSwitch {
     ENABLED("processhub.enabled"),
 
     SEVERAL_HUBS("processhub.hubs"),
-
-    DURABILITY("processhub.durability.store"),
 
     HAZELCAST_FILE("spring.hazelcast.config"),
 
@@ -55,7 +53,6 @@ enum BeanSwitch {
         return switch (this) {
             case ENABLED, ROUTING -> isTrueOrMissing(environment, this.properties);
             case SEVERAL_HUBS -> !HubNames.of(environment).isEmpty();
-            case DURABILITY -> DurabilityConfiguration.isWanted(environment);
             case HAZELCAST_FILE -> environment.containsProperty(this.properties);
             case DISCOVERY -> isTrueOrMissing(environment, "spring.cloud.discovery.enabled")
                     && isTrueOrMissing(environment, "spring.cloud.discovery.blocking.enabled");
@@ -73,7 +70,6 @@ enum BeanSwitch {
             // If it is on and there is no hub, the auto-configuration is excluded.
             case ENABLED -> hasHub || !isOn(environment);
             case SEVERAL_HUBS -> hasHub;
-            case DURABILITY -> hasHub && !SEVERAL_HUBS.isOn(environment);
             case HAZELCAST_FILE -> beans.containsBeanDefinition(HazelcastConfiguration.OWN)
                     && present.test("org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration");
             case ROUTING -> present.test("org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier");

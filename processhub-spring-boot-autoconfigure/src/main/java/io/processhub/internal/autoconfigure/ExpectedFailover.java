@@ -15,7 +15,7 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
  * @param cutOff if its machine has vanished, or the network between
  * @param cutOffWithMaster the same if the eldest member was among the lost
  */
-public record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMaster) {
+record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMaster) {
 
     /** From the end of a process to the removal of its node. */
     private static final Duration CLOSED_CONNECTION = Duration.ofMillis(500);
@@ -26,7 +26,7 @@ public record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOff
     /** How long a node waits before it becomes master in place of a silent one. */
     static final Duration NEW_MASTER = Duration.ofSeconds(5);
 
-    public static ExpectedFailover of(HubSettings settings, HazelcastHeartbeat heartbeat) {
+    static ExpectedFailover of(HubSettings settings, HazelcastHeartbeat heartbeat) {
         Duration cutOff = heartbeat.timeout().plus(TAKEOVER);
         if (!needsQuorum(settings.partitionTolerance())) {
             return new ExpectedFailover(CLOSED_CONNECTION, cutOff, cutOff);
@@ -45,11 +45,11 @@ public record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOff
     }
 
     /** For a line of the log. */
-    public String text() {
-        String text = "a killed member's children run again after about " + seconds(this.killed)
-                + ", a cut-off member's after about " + seconds(this.cutOff);
+    String text() {
+        String text = "failover takes about " + seconds(this.killed) + " if a member is killed, " + seconds(this.cutOff)
+                + " if it is disconnected";
         return this.cutOffWithMaster.equals(this.cutOff) ? text
-                : text + " (" + seconds(this.cutOffWithMaster) + " if the eldest member is cut off too)";
+                : text + " (" + seconds(this.cutOffWithMaster) + " if the oldest member is disconnected too)";
     }
 
     private static String seconds(Duration duration) {

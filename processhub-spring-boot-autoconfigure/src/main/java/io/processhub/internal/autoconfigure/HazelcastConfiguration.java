@@ -56,8 +56,25 @@ public class HazelcastConfiguration {
             Joining joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
             Environment environment) {
-        return new OwnMember(() -> start(settings, children, joining, configs, maps, properties, environment,
-                starters.getIfAvailable(() -> HazelcastMember::start)));
+        return new OwnMember(() -> {
+            // Validate the properties of all hubs before the member joins a cluster.
+            List<HubSettings> hubs = settings.orderedStream().toList();
+            children.orderedStream().forEach(StaticChildren::specs);
+            HazelcastMember.Starter starter = starters.getIfAvailable(() -> HazelcastMember::start);
+            // Without Spring Boot's Hazelcast module, nothing else starts a Config bean.
+            Config applications = configs.getIfUnique();
+            if (applications != null) {
+                LeaseCheck.requireAll(hubs,
+                        (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
+                return starter.start(applications);
+            }
+            Config config = complete(joining.config(), maps, properties);
+            if (isToTellAll(environment)) {
+                HazelcastConfigs.tellAll(config);
+            }
+            LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
+            return starter.start(config);
+        });
     }
 
     /** A member of our own, unless the application has an instance. */
@@ -65,30 +82,6 @@ public class HazelcastConfiguration {
     @ConditionalOnMissingBean(HazelcastInstance.class)
     HazelcastInstance processHubHazelcastInstance(OwnMember own) {
         return own.get();
-    }
-
-    /**
-     * Starts only when all settings have been found to be good.
-     * @param configs the application's own configuration, where nothing else has made an
-     * instance of it
-     */
-    private static HazelcastInstance start(ObjectProvider<HubSettings> settings,
-            ObjectProvider<StaticChildren> children, Joining joining, ObjectProvider<Config> configs,
-            ObjectProvider<HubMaps> maps, ObjectProvider<ProcessHubProperties> properties, Environment environment,
-            HazelcastMember.Starter starter) {
-        List<HubSettings> hubs = settings.orderedStream().toList();
-        children.orderedStream().forEach(StaticChildren::specs);
-        Config applications = configs.getIfUnique();
-        if (applications != null) {
-            LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
-            return starter.start(applications);
-        }
-        Config config = complete(joining.config(), maps, properties);
-        if (isToTellAll(environment)) {
-            HazelcastConfigs.tellAll(config);
-        }
-        LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
-        return starter.start(config);
     }
 
     @Bean

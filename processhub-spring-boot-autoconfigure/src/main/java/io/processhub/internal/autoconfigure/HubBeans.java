@@ -1,18 +1,30 @@
 package io.processhub.internal.autoconfigure;
 
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
+import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildKey;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Hook;
+import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
+import io.processhub.durability.JdbcRegistryStore;
+import io.processhub.durability.JdbcStates;
+import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
+import io.processhub.internal.autoconfigure.properties.HubKeys;
+import io.processhub.internal.autoconfigure.properties.HubNames;
 import io.processhub.internal.autoconfigure.properties.HubView;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.Setting;
@@ -33,176 +45,261 @@ import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanRegistry;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 
 /**
- * The beans of one of several hubs. The template has the hub's name; the others have
- * names that begin with it, and the name as their qualifier.
+ * Creates one bean of one hub. {@link HubRegistrar} calls the method for that bean, which
+ * looks up the other beans that it needs.
  */
 public final class HubBeans {
 
-    private static final List<Class<?>> TYPES = List.of(MapQuorum.class, HubMaps.class, DurableStores.class,
-            RegistryStore.class, DurableStates.class, SpringChildTypes.class, HubSettings.class, StaticChildren.class,
-            EventRelay.class, Hooks.class, ChildSources.class, HubNode.class, LocalHub.class, HubConfigSummary.class,
-            HubLifecycle.class, HubParts.class);
+    private final Application application;
 
-    private final HubView view;
+    private final ConfigurableListableBeanFactory factory;
 
-    private final boolean primary;
+    private final @Nullable HubView view;
 
-    HubBeans(HubView view, boolean primary) {
+    private final String beanName;
+
+    private final ProcessHubProperties properties;
+
+    /**
+     * Prepare to create a bean.
+     * @param view the configuration of a named hub, or {@code null} for a single hub
+     */
+    HubBeans(Application application, @Nullable HubView view, String beanName) {
+        this.application = application;
+        this.factory = application.context().getBeanFactory();
         this.view = view;
-        this.primary = primary;
+        this.beanName = beanName;
+        this.properties = (view != null) ? view.properties() : shared(ProcessHubProperties.class);
     }
 
-    /** Whether a bean is one of those of a hub whose names begin with the hub's. */
-    public static boolean isOf(String hub, String beanName) {
-        return TYPES.stream().anyMatch((type) -> HubBeanLocator.beanName(hub, type).equals(beanName));
+    /** Return the name of a bean of a named hub, for example {@code pricesHooks}. */
+    static String beanName(HubView view, Class<?> type) {
+        return (type == ProcessHubTemplate.class) ? view.name() : view.name() + type.getSimpleName();
     }
 
-    /** What a hub needs on a member that does not run it: its part of the maps. */
-    void registerMaps(BeanRegistry registry) {
-        add(registry, MapQuorum.class, (beans) -> new MapQuorum(properties().partitionTolerance().nodesAtFirst()));
-        add(registry, HubMaps.class, this::maps);
-        if (isDurable()) {
-            add(registry, DurableStores.class, this::stores);
-            add(registry, RegistryStore.class, (beans) -> beans.of(DurableStores.class).registry());
-            add(registry, DurableStates.class, (beans) -> beans.of(DurableStores.class).states());
-        }
+    /**
+     * Return another bean of this hub. A single hub looks it up by type, so that the
+     * application can provide its own.
+     */
+    private <T> T get(Class<T> type) {
+        return (this.view != null) ? dependency(beanName(this.view, type), type) : shared(type);
     }
 
-    /** Everything. */
-    void register(BeanRegistry registry) {
-        registerMaps(registry);
-        add(registry, SpringChildTypes.class, this::types);
-        add(registry, HubSettings.class, this::settings);
-        add(registry, StaticChildren.class, this::children);
-        add(registry, EventRelay.class, (beans) -> new EventRelay(beans.context(), properties().hubId()));
-        add(registry, Hooks.class, HubBeanLocator.Beans::hooks);
-        add(registry, ChildSources.class, this::sources);
-        add(registry, HubNode.class, this::node);
-        add(registry, LocalHub.class, this::hub);
-        add(registry, HubConfigSummary.class, this::profile);
-        add(registry, HubLifecycle.class, this::lifecycle);
-        add(registry, HubParts.class, this::parts);
-        registry.registerBean(this.view.name(), ProcessHubTemplate.class, (spec) -> {
-            spec.supplier((context) -> new ProcessHubTemplate(beans(context).of(LocalHub.class)));
-            if (this.primary) {
-                spec.primary();
-            }
-        });
+    private <T> T shared(Class<T> type) {
+        return dependency(this.factory.resolveNamedBean(type).getBeanName(), type);
     }
 
-    private <T> void add(BeanRegistry registry, Class<T> type, Function<HubBeanLocator.Beans, T> maker) {
-        registry.registerBean(HubBeanLocator.beanName(this.view.name(), type), type, (spec) -> {
-            spec.supplier((context) -> maker.apply(beans(context)));
-            if (this.primary) {
-                spec.primary();
-            }
-        });
+    /** Spring derives the shutdown order from the registered dependencies. */
+    private <T> T dependency(String name, Class<T> type) {
+        T bean = this.factory.getBean(name, type);
+        this.factory.registerDependentBean(name, this.beanName);
+        return bean;
     }
 
-    private HubBeanLocator.Beans beans(BeanRegistry.SupplierContext context) {
-        return context.bean(HubBeanLocator.class).of(this.view.name());
-    }
-
-    private ProcessHubProperties properties() {
-        return this.view.properties();
+    private Environment environment() {
+        return this.application.context().getEnvironment();
     }
 
     private boolean isDurable() {
-        return properties().durability().store() == DurabilityProperties.Store.JDBC;
+        return this.properties.durability().store() == DurabilityProperties.Store.JDBC;
     }
 
-    private HubMaps maps(HubBeanLocator.Beans beans) {
-        return new HubMaps(properties().hubId(), properties().partitionTolerance().nodesAtFirst() > 0,
-                beans.of(MapQuorum.class), () -> durable(beans));
+    /**
+     * Return the names of the application's beans that apply to this hub: the beans that
+     * are qualified with its name, and the beans that are not qualified with any hub's.
+     */
+    private List<String> namesOf(Class<?> type) {
+        List<String> hubs = HubNames.of(environment());
+        return Stream.of(this.factory.getBeanNamesForType(type))
+            .filter((bean) -> this.view == null || isQualified(bean, this.view.name())
+                    || hubs.stream().noneMatch((hub) -> isQualified(bean, hub)))
+            .toList();
     }
 
-    private @Nullable DurableStores durable(HubBeanLocator.Beans beans) {
-        return isDurable() ? beans.of(DurableStores.class) : null;
+    private boolean isQualified(String bean, String hub) {
+        return BeanFactoryAnnotationUtils.isQualifierMatch(hub::equals, bean, this.factory);
     }
 
-    private DurableStores stores(HubBeanLocator.Beans beans) {
-        Set<ChildKey> named = properties().children()
-            .stream()
-            .map(ProcessHubProperties.Child::id)
-            .filter((id) -> id != null && !id.isBlank())
-            .map(ChildKey::of)
-            .collect(Collectors.toSet());
-        return this.view.make(() -> DurabilityConfiguration.stores(properties(), named, beans.factory()));
+    MapQuorum mapQuorum() {
+        return new MapQuorum(this.properties.partitionTolerance().nodesAtFirst());
     }
 
-    private SpringChildTypes types(HubBeanLocator.Beans beans) {
-        return this.view.make(() -> properties().toChildTypes(beans.factory(), this.view.name(), beans.hubs()));
+    HubMaps maps() {
+        return new HubMaps(this.properties.hubId(), this.properties.partitionTolerance().nodesAtFirst() > 0,
+                get(MapQuorum.class), () -> isDurable() ? get(DurableStores.class) : null);
     }
 
-    private HubSettings settings(HubBeanLocator.Beans beans) {
-        return this.view.make(() -> {
-            Setting.under("processhub.cluster", properties().cluster()::exampleMember);
-            Setting.check("processhub.cluster", properties().cluster()::checkWaiting);
-            return new Strategies(properties(), beans.factory()).settings();
-        });
+    DurableDatabase database() {
+        return DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
+                this.application.databases(), this.factory);
     }
 
-    private StaticChildren children(HubBeanLocator.Beans beans) {
-        return this.view.make(() -> new StaticChildren(properties().children(), this.view.binder(),
-                beans.of(SpringChildTypes.class), beans.of(HubSettings.class).restart()));
+    RegistryStore registryStore() {
+        // A disabled hub has no child types, so its children cannot be fully validated.
+        Stream<ChildKey> configured = this.properties.enabled()
+                ? get(StaticChildren.class).specs().stream().map(ChildSpec::key)
+                : this.properties.children()
+                    .stream()
+                    .map(ProcessHubProperties.Child::id)
+                    .filter((id) -> id != null && !id.isBlank())
+                    .map(ChildKey::of);
+        DurableDatabase database = get(DurableDatabase.class);
+        return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(),
+                configured.collect(Collectors.toSet()), database.timeLimit());
     }
 
-    private ChildSources sources(HubBeanLocator.Beans beans) {
-        return new ChildSources(beans.of(StaticChildren.class).specs(), beans::sources,
-                beans.of(SpringChildTypes.class), this.view.make(properties().sources()::toSettings),
-                beans.of(EventRelay.class).and(beans.of(Hooks.class)));
+    DurableStates durableStates() {
+        DurableDatabase database = get(DurableDatabase.class);
+        return new JdbcStates(database.source(), database.tables(), database.hubId(), database.timeLimit());
     }
 
-    private HubNode node(HubBeanLocator.Beans beans) {
-        HazelcastInstance own = beans.own();
+    DurableStores stores() {
+        return new DurableStores(get(RegistryStore.class), get(DurableStates.class),
+                Setting.under(DurableDatabase.PREFIX, this.properties.durability()::checkedCheckpointDelay));
+    }
+
+    HubSettings settings() {
+        if (this.view == null) {
+            HubKeys.requireKnown(environment());
+        }
+        Setting.under("processhub.cluster", this.properties.cluster()::exampleMember);
+        Setting.check("processhub.cluster", this.properties.cluster()::checkWaiting);
+        return new Strategies(this.properties, this.factory).settings();
+    }
+
+    SpringChildTypes types() {
+        return (this.view != null)
+                ? this.properties.toChildTypes(this.factory, this.view.name(), HubNames.of(environment()))
+                : this.properties.toChildTypes(this.factory, this.properties.hubId(), List.of(this.properties.hubId()));
+    }
+
+    StaticChildren children() {
+        return new StaticChildren(this.properties.children(),
+                (this.view != null) ? this.view.binder() : Binder.get(environment()), get(SpringChildTypes.class),
+                get(HubSettings.class).restart());
+    }
+
+    EventRelay events() {
+        return new EventRelay(this.application.context(), (this.view != null) ? this.properties.hubId() : null);
+    }
+
+    /**
+     * A named hub creates only its own hooks, because the hook of another hub may depend
+     * on this hub.
+     */
+    Hooks hooks() {
+        Hooks hooks = new Hooks(Hooks.DEFAULT_LIMIT);
+        if (this.view == null) {
+            this.application.hooks().orderedStream().forEach(hooks::register);
+        }
+        else {
+            namesOf(Hook.class).forEach((name) -> hooks.register(this.factory.getBean(name, Hook.class)));
+        }
+        return hooks;
+    }
+
+    ChildSources sources() {
+        return new ChildSources(get(StaticChildren.class).specs(), this::sourceBeans, get(SpringChildTypes.class),
+                this.properties.sources().toSettings(), get(EventRelay.class).and(get(Hooks.class)));
+    }
+
+    private Map<String, ChildSource> sourceBeans() {
+        Map<String, ChildSource> sources = new LinkedHashMap<>();
+        for (String name : namesOf(ChildSource.class)) {
+            // A bean method may return null.
+            if (this.factory.getBean(name) instanceof ChildSource source) {
+                sources.put(name, source);
+            }
+        }
+        return sources;
+    }
+
+    HubNode node() {
+        HubSettings settings = get(HubSettings.class);
+        HubMaps maps = get(HubMaps.class);
+        ObjectProvider<HazelcastInstance> instances = this.application.instances();
+        HazelcastInstance own = shared(OwnMember.class).besides(instances);
         try {
-            return HubNode.of(beans.of(HubSettings.class), own, beans::applications, beans.of(HubMaps.class));
+            return HubNode.of(settings, own, () -> HubNode.memberOf(instances), maps);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while hub '" + this.view.name() + "' was made", ex);
+            throw new IllegalStateException("Interrupted while creating hub '" + settings.hubId() + "'", ex);
         }
     }
 
-    private LocalHub hub(HubBeanLocator.Beans beans) {
-        HubNode node = beans.of(HubNode.class);
-        String hubId = properties().hubId();
-        StateKeeping states = this.view.make(() -> properties().toKeeping(
-                new HazelcastStateStore(node.hazelcast(), hubId),
-                beans.all(StateSerializer.class).getIfAvailable(beans.of(SpringChildTypes.class)::stateSerializer)));
-        return new LocalHub(beans.of(HubSettings.class), properties().cluster().weight(),
-                properties().cluster().labels(),
-                OwnApplication.of(beans.context().getEnvironment(), beans.of(SpringChildTypes.class),
-                        beans.sourceNames(), beans.of(StaticChildren.class)),
-                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), hubId), states,
-                beans.of(SpringChildTypes.class), beans.of(MapQuorum.class),
-                this.view
-                    .make(() -> DatabaseArbitration.of(properties(), beans.of(HubSettings.class), beans.factory())),
-                beans.of(EventRelay.class).and(beans.of(Hooks.class)).and(beans.of(ChildSources.class)),
-                beans.all(ChildObserver.class).getIfAvailable(() -> ChildObserver.NONE),
-                this.view.make(properties()::toExecution));
+    StateKeeping states() {
+        return this.properties.toKeeping(
+                new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId()),
+                this.application.serializer().getIfAvailable(get(SpringChildTypes.class)::stateSerializer));
     }
 
-    private HubConfigSummary profile(HubBeanLocator.Beans beans) {
-        return new HubConfigSummary(properties().hubId(), properties().strategiesByKind(),
-                ExpectedFailover.of(beans.of(HubSettings.class), beans.of(HubNode.class).heartbeat()).text());
+    LocalHub hub() {
+        HubSettings settings = get(HubSettings.class);
+        SpringChildTypes types = get(SpringChildTypes.class);
+        HubNode node = get(HubNode.class);
+        return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
+                OwnApplication.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
+                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId()), get(StateKeeping.class),
+                types, get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory),
+                get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
+                this.application.observer().getIfAvailable(() -> ChildObserver.NONE), this.properties.toExecution());
     }
 
-    private HubLifecycle lifecycle(HubBeanLocator.Beans beans) {
-        LocalHub hub = beans.of(LocalHub.class);
-        DurableStores stores = durable(beans);
-        return new HubLifecycle(hub, beans.template(), (stores != null) ? stores.registry() : null,
-                beans.of(ChildSources.class), properties().startupTimeout(), properties().shutdownTimeout(),
-                () -> ProcessHubAutoConfiguration.summary(properties(), beans.of(HubSettings.class),
-                        beans.of(HubNode.class), hub));
+    ProcessHubTemplate template() {
+        return new ProcessHubTemplate(get(LocalHub.class));
     }
 
-    private HubParts parts(HubBeanLocator.Beans beans) {
-        return new HubParts(beans.of(HubConfigSummary.class), beans.of(LocalHub.class), beans.template(),
-                beans.of(HubLifecycle.class), beans.of(SpringChildTypes.class));
+    HubConfigSummary summary() {
+        return new HubConfigSummary(this.properties.hubId(), this.properties.strategiesByKind(),
+                ExpectedFailover.of(get(HubSettings.class), get(HubNode.class).heartbeat()).text());
+    }
+
+    HubLifecycle lifecycle() {
+        LocalHub hub = get(LocalHub.class);
+        HubSettings settings = get(HubSettings.class);
+        HubNode node = get(HubNode.class);
+        // A single hub may also use a store that the application has configured itself.
+        RegistryStore store = (this.view == null) ? this.factory.getBeanProvider(RegistryStore.class).getIfAvailable()
+                : isDurable() ? get(RegistryStore.class) : null;
+        return new HubLifecycle(hub, get(ProcessHubTemplate.class), store, get(ChildSources.class),
+                this.properties.startupTimeout(), this.properties.shutdownTimeout(),
+                () -> startupMessage(hub, settings, node));
+    }
+
+    /** The voters are not known yet, so the hub logs their number later. */
+    private String startupMessage(LocalHub hub, HubSettings settings, HubNode node) {
+        Config config = node.hazelcast().getConfig();
+        return "Hub '%s' runs on %s in cluster '%s'%s, members %s, strategies %s. %s; %s.".formatted(settings.hubId(),
+                node.cluster().address(), ClusterSecret.plainName(config),
+                ClusterSecret.isIn(config) ? " with a secret" : "", hub.members().stream().map(Member::name).toList(),
+                this.properties.strategies(),
+                ExpectedFailover.needsQuorum(settings.partitionTolerance())
+                        ? "Children run only while this member has quorum" : "No quorum is needed",
+                ExpectedFailover.of(settings, node.heartbeat()).text());
+    }
+
+    HubParts parts() {
+        return new HubParts(get(HubConfigSummary.class), get(LocalHub.class), get(ProcessHubTemplate.class),
+                get(HubLifecycle.class), get(SpringChildTypes.class));
+    }
+
+    /**
+     * The application's context and the optional beans that hubs use. The providers are
+     * injected because, unlike those of the bean factory, injected providers skip beans
+     * that are not default candidates.
+     */
+    public record Application(ConfigurableApplicationContext context, ObjectProvider<HazelcastInstance> instances,
+            ObjectProvider<DataSource> databases, ObjectProvider<Hook<?>> hooks,
+            ObjectProvider<StateSerializer> serializer, ObjectProvider<ChildObserver> observer) {
     }
 
 }

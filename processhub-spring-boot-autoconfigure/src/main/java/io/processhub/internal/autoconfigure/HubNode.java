@@ -25,7 +25,7 @@ import org.springframework.beans.factory.ObjectProvider;
  * @param hazelcast a member, ours or the application's
  * @param cluster the hub's view of it
  */
-public record HubNode(HazelcastInstance hazelcast, Cluster cluster) {
+record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(HubNode.class);
 
@@ -36,7 +36,7 @@ public record HubNode(HazelcastInstance hazelcast, Cluster cluster) {
             the instance is made of it.
                 - Define the bean by @Bean(defaultCandidate = false): the hub then starts a member of its own.""";
 
-    public HubNode {
+    HubNode {
         List<String> missing = missingFrom(hazelcast);
         if (!missing.isEmpty()) {
             throw unsuitable(missing);
@@ -108,7 +108,12 @@ public record HubNode(HazelcastInstance hazelcast, Cluster cluster) {
         }
     }
 
-    public HazelcastHeartbeat heartbeat() {
+    @Override
+    public void close() {
+        this.cluster.close();
+    }
+
+    HazelcastHeartbeat heartbeat() {
         return HazelcastHeartbeat.of(this.hazelcast.getConfig());
     }
 

@@ -4,45 +4,98 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
+import io.processhub.ProcessHubTemplate;
+import io.processhub.coordination.HubSettings;
+import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.autoconfigure.properties.DurabilityProperties.Store;
 import io.processhub.internal.autoconfigure.properties.HubKeys;
 import io.processhub.internal.autoconfigure.properties.HubNames;
 import io.processhub.internal.autoconfigure.properties.HubView;
 import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.StaticChildren;
+import io.processhub.internal.event.EventRelay;
+import io.processhub.internal.event.Hooks;
+import io.processhub.internal.hub.HubConfigSummary;
+import io.processhub.internal.hub.HubLifecycle;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.source.ChildSources;
+import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.type.SpringChildTypes;
+import io.processhub.runtime.DurableStates;
+import io.processhub.runtime.RegistryStore;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanRegistrar;
 import org.springframework.beans.factory.BeanRegistry;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
- * Registers the beans of each hub that {@code processhub.hubs} names. What is wrong with
- * the settings of one ends the start of the application.
+ * Registers the beans of the single hub, or of each hub that {@code processhub.hubs}
+ * names. Invalid properties of any hub fail the application's startup. After
+ * ahead-of-time processing, Spring calls this registrar again at run time.
  */
 public final class HubRegistrar implements BeanRegistrar {
 
-    /** Names the hub whose beans are injected where none is named. */
-    public static final String PRIMARY = "processhub.primary";
+    /** The property that names the hub to inject where there is no qualifier. */
+    static final String PRIMARY = "processhub.primary";
+
+    private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
     @Override
     public void register(BeanRegistry registry, Environment environment) {
+        List<String> names = HubNames.of(environment);
+        if (names.isEmpty()) {
+            String store = environment.getProperty("processhub.durability.store", "").strip();
+            new Registration(registry, null, false).addAll(true, store.equalsIgnoreCase(Store.JDBC.name()));
+            return;
+        }
         HubKeys.requireKnown(environment);
         List<HubView> running = new ArrayList<>();
-        List<String> names = HubNames.of(environment);
         String primary = environment.getProperty(PRIMARY, "").strip();
         for (String name : names) {
             HubView view = new HubView(name, environment);
-            HubBeans beans = new HubBeans(view, name.equals(primary));
-            if (view.properties().enabled()) {
+            boolean enabled = view.properties().enabled();
+            new Registration(registry, view, name.equals(primary)).addAll(enabled,
+                    view.properties().durability().store() == Store.JDBC);
+            if (enabled) {
                 running.add(view);
-                beans.register(registry);
-            }
-            else {
-                beans.registerMaps(registry);
             }
         }
         requireDistinct(running);
         requirePrimary(primary, running.stream().map(HubView::name).toList());
+    }
+
+    /**
+     * Qualify the beans of each named hub with the hub's name. A registrar cannot do
+     * that. Qualified elements are used because the qualifiers of bean definitions do not
+     * survive ahead-of-time processing.
+     */
+    static void qualify(ConfigurableListableBeanFactory beans, Environment environment) {
+        for (String hub : HubNames.of(environment)) {
+            Qualifier qualifier = MergedAnnotation.of(Qualifier.class, Map.of("value", hub)).synthesize();
+            for (String name : beans.getBeanDefinitionNames()) {
+                if (beans.getBeanDefinition(name) instanceof RootBeanDefinition definition
+                        && description(hub).equals(definition.getDescription())) {
+                    definition.setQualifiedElement(AnnotatedElementUtils.forAnnotations(qualifier));
+                }
+            }
+        }
+    }
+
+    private static String description(String hub) {
+        return "Bean of the ProcessHub hub '" + hub + "'";
     }
 
     private static void requireDistinct(List<HubView> hubs) {
@@ -70,6 +123,75 @@ public final class HubRegistrar implements BeanRegistrar {
             throw Setting.invalid(PRIMARY, primary, "There is no hub '" + primary + "' here (expected: "
                     + String.join(", ", names) + ")" + Suggestion.didYouMean(primary, names), null);
         }
+    }
+
+    /**
+     * Registers the beans of one hub.
+     *
+     * @param view the configuration of a named hub, or {@code null} for a single hub
+     */
+    private record Registration(BeanRegistry registry, @Nullable HubView view, boolean primary) {
+
+        void addAll(boolean enabled, boolean durable) {
+            // A member stores its share of the maps even if the hub is disabled on it.
+            add("processHubMapQuorum", MapQuorum.class, HubBeans::mapQuorum);
+            add("processHubMaps", HubMaps.class, HubBeans::maps);
+            if (durable) {
+                addStores();
+            }
+            if (!enabled) {
+                return;
+            }
+            add("processHubSettings", HubSettings.class, HubBeans::settings);
+            add("processHubChildTypes", SpringChildTypes.class, HubBeans::types);
+            add("processHubStaticChildren", StaticChildren.class, HubBeans::children);
+            add("processHubEvents", EventRelay.class, HubBeans::events);
+            add("processHubHooks", Hooks.class, HubBeans::hooks);
+            add("processHubSources", ChildSources.class, HubBeans::sources);
+            add("processHubNode", HubNode.class, HubBeans::node);
+            add("processHubStateKeeping", StateKeeping.class, HubBeans::states);
+            add("processHub", LocalHub.class, HubBeans::hub);
+            add("processHubProfile", HubConfigSummary.class, HubBeans::summary);
+            add("processHubLifecycle", HubLifecycle.class, HubBeans::lifecycle);
+            add("processHubParts", HubParts.class, HubBeans::parts);
+            // The template of a single hub is conditional, which a registrar cannot
+            // express.
+            if (this.view != null) {
+                add("processHubTemplate", ProcessHubTemplate.class, HubBeans::template);
+            }
+        }
+
+        private void addStores() {
+            if (!ClassUtils.isPresent(JDBC, null)) {
+                throw new HubStartException(
+                        "processhub.durability.store is jdbc, but Spring JDBC is not on the class path.",
+                        "Add org.springframework.boot:spring-boot-starter-jdbc to the application's dependencies, or"
+                                + " set processhub.durability.store to none.",
+                        null);
+            }
+            add("processHubDurableDatabase", DurableDatabase.class, HubBeans::database);
+            add("processHubRegistryStore", RegistryStore.class, HubBeans::registryStore);
+            add("processHubDurableStates", DurableStates.class, HubBeans::durableStates);
+            add("processHubDurableStores", DurableStores.class, HubBeans::stores);
+        }
+
+        private <T> void add(String singleHubName, Class<T> type, Function<HubBeans, T> creator) {
+            HubView view = this.view;
+            String name = (view != null) ? HubBeans.beanName(view, type) : singleHubName;
+            this.registry.registerBean(name, type, (spec) -> {
+                spec.supplier((context) -> {
+                    HubBeans beans = new HubBeans(context.bean(HubBeans.Application.class), view, name);
+                    return (view != null) ? view.make(() -> creator.apply(beans)) : creator.apply(beans);
+                });
+                if (view != null) {
+                    spec.description(description(view.name()));
+                }
+                if (this.primary) {
+                    spec.primary();
+                }
+            });
+        }
+
     }
 
 }

@@ -13,12 +13,12 @@ import org.springframework.core.env.Environment;
  * What a member tells the others of its application. The version is that of the jar,
  * which Boot reads from its manifest, unless the application says otherwise.
  */
-public final class OwnApplication {
+final class OwnApplication {
 
     private OwnApplication() {
     }
 
-    public static Member.Application of(Environment environment, ChildTypes types, Collection<String> sources,
+    static Member.Application of(Environment environment, ChildTypes types, Collection<String> sources,
             StaticChildren children) {
         // one that only calls children has said so, too: no type has an empty name
         Set<String> known = types.names().isEmpty() ? Set.of("") : Set.copyOf(types.names());

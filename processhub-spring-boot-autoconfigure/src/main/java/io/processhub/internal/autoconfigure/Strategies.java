@@ -30,18 +30,18 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Finds the strategies that the properties name: built-in ones, or beans of the
  * application.
  */
-public final class Strategies {
+final class Strategies {
 
     private final ProcessHubProperties properties;
 
     private final ListableBeanFactory beans;
 
-    public Strategies(ProcessHubProperties properties, ListableBeanFactory beans) {
+    Strategies(ProcessHubProperties properties, ListableBeanFactory beans) {
         this.properties = properties;
         this.beans = beans;
     }
 
-    public HubSettings settings() {
+    HubSettings settings() {
         requireName(this.properties.hubId());
         requireTime("processhub.startup-timeout", this.properties.startupTimeout());
         requireTime("processhub.shutdown-timeout", this.properties.shutdownTimeout());

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HazelcastRequirements {
 
+    /**
+     * The Hazelcast property that makes a member shut down when the JVM starts to exit.
+     */
+    public static final String SHUTDOWN_HOOK = "hazelcast.shutdownhook.enabled";
+
     private static final Version OLDEST_TESTED = Version.of(5, 5);
 
     private static final Version NEWEST_TESTED = Version.of(5, 7);
@@ -48,7 +53,7 @@ public final class HazelcastRequirements {
         }
         if (shutdownHookEnabled(config)) {
             missing.add("Its shutdown hook would end it before the hub has handed over its children: set the property "
-                    + HazelcastConfigs.SHUTDOWN_HOOK + " to false.");
+                    + SHUTDOWN_HOOK + " to false.");
         }
         registryMap(config.findMapConfig(HazelcastConfigs.registryName("any")), missing);
         stateMap(config.findMapConfig(HazelcastConfigs.statesName("any")), missing);
@@ -75,8 +80,8 @@ public final class HazelcastRequirements {
     }
 
     private static boolean shutdownHookEnabled(Config config) {
-        String value = config.getProperty(HazelcastConfigs.SHUTDOWN_HOOK);
-        return !"false".equals((value != null) ? value : System.getProperty(HazelcastConfigs.SHUTDOWN_HOOK));
+        String value = config.getProperty(SHUTDOWN_HOOK);
+        return !"false".equals((value != null) ? value : System.getProperty(SHUTDOWN_HOOK));
     }
 
     private static void registryMap(MapConfig map, List<String> missing) {

@@ -38,7 +38,7 @@ class HubEndpointTest {
         assertThat(hub.path("localMember").asString()).isEqualTo(CLUSTER.readOnly().id());
         assertThat(hub.at("/quorum/held").asBoolean()).isTrue();
         assertThat(hub.at("/strategies/partition-tolerance").asString()).isEqualTo("divergence");
-        assertThat(hub.path("expectedFailover").asString()).contains("run again after about");
+        assertThat(hub.path("expectedFailover").asString()).contains("if a member is killed");
     }
 
     @Test

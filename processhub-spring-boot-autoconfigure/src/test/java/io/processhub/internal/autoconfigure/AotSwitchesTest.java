@@ -58,8 +58,8 @@ class AotSwitchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "processhub.durability.store=jdbc, processhub.durability.store",
-            "processhub.enabled=false, processhub.enabled", "processhub.hubs.prices.hub-id=prices, processhub.hubs",
+    @CsvSource({ "processhub.enabled=false, processhub.enabled",
+            "processhub.hubs.prices.hub-id=prices, processhub.hubs",
             "processhub.routing.enabled=false, processhub.routing.enabled",
             "spring.cloud.discovery.enabled=false, spring.cloud.discovery.enabled",
             "spring.cloud.discovery.blocking.enabled=false, spring.cloud.discovery.blocking.enabled",
@@ -80,6 +80,13 @@ class AotSwitchesTest {
                 "processhub.durability.store=none", "processhub.hub-id=other",
                 "management.endpoints.web.exposure.include=info")) {
             assertThat(context.getBean(HubSettings.class).hubId()).isEqualTo("other");
+        }
+    }
+
+    @Test
+    void durabilityIsReadAtRunTime() {
+        try (GenericApplicationContext context = run(withDefaults, "processhub.durability.store=jdbc")) {
+            assertThat(context.getBeanNamesForType(RegistryStore.class)).containsExactly("processHubRegistryStore");
         }
     }
 

@@ -16,8 +16,7 @@ class ExpectedFailoverTest {
     @Test
     void withoutQuorumNobodyWaitsForALease() {
         assertThat(ExpectedFailover.of(TestSettings.of(new Divergence(), Duration.ofMinutes(1), false), heartbeat())
-            .text())
-            .isEqualTo("a killed member's children run again after about 0.5 s, a cut-off member's after about 6 s");
+            .text()).isEqualTo("failover takes about 0.5 s if a member is killed, 6 s if it is disconnected");
     }
 
     @ParameterizedTest(name = "lease {0}, trust {1} → {2}")
@@ -25,8 +24,8 @@ class ExpectedFailoverTest {
     void withQuorumTheLeaseOfAKilledMemberHasToEndUnlessConnectionsAreTrusted(Duration lease, boolean trust,
             String killed) {
         assertThat(ExpectedFailover.of(TestSettings.of(new MajorityQuorum(1, true), lease, trust), heartbeat()).text())
-            .isEqualTo("a killed member's children run again after about " + killed
-                    + ", a cut-off member's after about 6 s (11 s if the eldest member is cut off too)");
+            .isEqualTo("failover takes about " + killed
+                    + " if a member is killed, 6 s if it is disconnected (11 s if the oldest member is disconnected too)");
     }
 
     private static HazelcastHeartbeat heartbeat() {

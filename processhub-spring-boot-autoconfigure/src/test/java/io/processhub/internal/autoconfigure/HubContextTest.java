@@ -58,11 +58,11 @@ class HubContextTest {
         StopResult stopped = hub.stop("a").join().orThrow();
         assertThat(stopped.ids()).containsExactly("a");
         assertThat(hub.find("a")).isEmpty();
-        assertThat(output).contains("hub 'default' runs on 127.0.0.1:" + this.applications.cluster.port()
+        assertThat(output).contains("Hub 'default' runs on 127.0.0.1:" + this.applications.cluster.port()
                 + " in cluster '" + this.applications.cluster.name() + "', members [127.0.0.1:"
                 + this.applications.cluster.port()
-                + "], strategies [consistent-hashing, singularity, cold-swap, pubsub, divergence]; no quorum is needed;"
-                + " a killed member's children run again after about 0.5 s, a cut-off member's after about 6 s");
+                + "], strategies [consistent-hashing, singularity, cold-swap, pubsub, divergence]. No quorum is needed;"
+                + " failover takes about 0.5 s if a member is killed, 6 s if it is disconnected.");
     }
 
     @Test

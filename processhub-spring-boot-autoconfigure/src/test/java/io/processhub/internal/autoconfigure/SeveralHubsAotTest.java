@@ -39,7 +39,8 @@ class SeveralHubsAotTest {
             source.append(files.getGeneratedFileContent(Kind.SOURCE, name));
         }
         assertThat(source).contains("HubRegistrar", ".register(");
-        assertThat(source).as("beans of hubs are registered when the application starts").doesNotContain("pricesHub");
+        assertThat(source).as("beans of hubs are registered when the application starts")
+            .doesNotContain("pricesHubSettings");
     }
 
 }

@@ -1,0 +1,35 @@
+package io.processhub.internal.autoconfigure;
+
+import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
+import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.type.ChildEventListeners;
+import io.processhub.internal.type.ChildScheduling;
+
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/** The beans of all hubs of an application, whether it has one hub or several. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(ProcessHubProperties.class)
+@Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, HubRegistrar.class,
+        HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class, ChildEventListeners.class,
+        ChildScheduling.class })
+public class HubConfiguration {
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor processHubMisreadValues() {
+        return StrictValueBindHandler::ofHub;
+    }
+
+    @Bean
+    static BeanFactoryPostProcessor processHubQualifiers(Environment environment) {
+        return (beans) -> HubRegistrar.qualify(beans, environment);
+    }
+
+}
