@@ -24,14 +24,20 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Adds the endpoint {@code processhub} where Actuator is there and exposes it. */
+/**
+ * Auto-configuration for the {@code processhub} Actuator endpoint. Applies when Actuator
+ * is on the class path and the endpoint is exposed.
+ */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")
 @ConditionalOnClass({ WebEndpoint.class, ConditionalOnAvailableEndpoint.class })
 @ConditionalOnBean(HubParts.class)
 @EnableConfigurationProperties(ProcessHubEndpointProperties.class)
 public final class HubEndpointAutoConfiguration {
 
-    /** Without the endpoint the hub need not tell of every move. */
+    /**
+     * Conditional because the journal's listeners make the hub publish an event for every
+     * move, which only the endpoint needs.
+     */
     @Bean
     @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
     MoveJournal processHubMoveJournal() {
@@ -44,7 +50,7 @@ public final class HubEndpointAutoConfiguration {
         return new KnownParameters();
     }
 
-    /** Apart, as Spring MVC may not be there. */
+    /** A separate configuration class because Spring MVC is optional. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.web.servlet.HandlerExceptionResolver")
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

@@ -18,8 +18,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Adds the hubs to the application's health as {@code processHub}, with one entry for
- * each hub, unless {@code management.health.processhub.enabled} is false.
+ * Auto-configuration for the {@code processHub} health contributor, which has one entry
+ * for each hub. Set {@code management.health.processhub.enabled} to {@code false} to
+ * disable it.
  */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")
 @ConditionalOnClass({ HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class })
@@ -40,7 +41,7 @@ public final class HubHealthAutoConfiguration {
         return CompositeHealthContributor.fromMap(entries);
     }
 
-    /** A slash would separate names in the path of a health check. */
+    /** Replace slashes, which separate the components of a health path. */
     private static String entry(String hubId) {
         return hubId.replace('/', '_');
     }

@@ -19,9 +19,14 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.Lifecycle;
 
 /**
- * Health of the hub: up while children may run here; out of service without quorum, while
- * too many of its children fail, and while the hub does not run; down if it has ended in
- * a living application, which only a restart mends.
+ * {@link HealthIndicator} for a hub on this member. The status is:
+ * <ul>
+ * <li>{@code UP} while this member may run children.</li>
+ * <li>{@code OUT_OF_SERVICE} while this member has no quorum, too many of its children
+ * are failing, or the hub is not running.</li>
+ * <li>{@code DOWN} if the hub has lost its cluster while the application is still
+ * running. The application must then be restarted.</li>
+ * </ul>
  */
 public final class HubHealthIndicator implements HealthIndicator {
 
@@ -40,20 +45,25 @@ public final class HubHealthIndicator implements HealthIndicator {
     private final double failingShare;
 
     /**
-     * Indicator of a hub that is well however its children fare.
-     * @param lifecycle runs from the start of the hub until the application stops it
+     * Create an indicator whose status does not depend on failing children.
+     * @param hub the hub to check
+     * @param lifecycle a lifecycle that is running from the start of the hub until the
+     * application stops it
      */
     public HubHealthIndicator(Hub hub, Lifecycle lifecycle) {
         this(hub, lifecycle, Map::of, Map::of, 0);
     }
 
     /**
-     * Indicator of a hub.
-     * @param lifecycle runs from the start of the hub until the application stops it
-     * @param computing stacks of children that compute without a pause
-     * @param moreDetails details that do not change the status
-     * @param failingShare share of the children that have to fail to take it out of
-     * service, 0 for never
+     * Create an indicator.
+     * @param hub the hub to check
+     * @param lifecycle a lifecycle that is running from the start of the hub until the
+     * application stops it
+     * @param computing supplies the stack traces of children that compute without
+     * yielding
+     * @param moreDetails supplies details that do not affect the status
+     * @param failingShare the fraction of failing children at which this member is out of
+     * service, or 0 to disable the check
      */
     HubHealthIndicator(Hub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
             Supplier<Map<String, Object>> moreDetails, double failingShare) {
@@ -64,7 +74,11 @@ public final class HubHealthIndicator implements HealthIndicator {
         this.failingShare = failingShare;
     }
 
-    /** Return the details that need more than the {@link Hub} interface. */
+    /**
+     * Return the health details that are not available through the {@link Hub} interface.
+     * @param hub the hub to inspect
+     * @return the details by name, empty if there is nothing to report
+     */
     public static Map<String, Object> detailsOf(LocalHub hub) {
         Map<String, Object> details = new LinkedHashMap<>();
         List<String> peers = hub.unreachedPeers();
@@ -73,8 +87,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         }
         Vitals vitals = hub.vitals();
         if (vitals.arbiterTrouble() != null) {
-            details.put("database", "it has the casting vote and does not answer (" + vitals.arbiterTrouble()
-                    + "): members that see each other go on for a while, and all stop if one is lost");
+            details.put("database", "the last request to the arbiter database failed (" + vitals.arbiterTrouble()
+            + "). Until a request succeeds, no voter can be added or evicted. Children that are still"
+            + " running continue for at most processhub.partition-tolerance.database.outage, and stop"
+            + " earlier if a member is lost.");
         }
         if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());
@@ -110,18 +126,30 @@ public final class HubHealthIndicator implements HealthIndicator {
     private Health stopped() {
         return Health.outOfService()
             .withDetail(REASON,
-                    "the hub does not run: it was stopped or drained, or the application is about to start or stop")
+                    "the hub is not running: it was stopped or drained, or the application is starting or stopping")
             .withDetails(UnhealthyChildren.of(this.hub, this.computing.get()).details())
             .build();
+    }
+
+    /** Explain a missing quorum, whose causes and remedies differ with an arbiter. */
+    private String noQuorumReason(Quorum quorum) {
+        String effect = "no quorum: this member runs no children and cannot start or stop any";
+        if (this.hub instanceof LocalHub local && local.vitals().arbitrated()) {
+            return effect + " until the arbiter database lists it as a voter and all voters confirm its lease."
+                    + " Check that the database and the other members are reachable. If all previous voters"
+                    + " were killed, new members may wait for processhub.partition-tolerance.database.outage;"
+                    + " call resetClusterSize to skip the wait only if those voters are permanently down.";
+        }
+        return effect + " until enough voters confirm its lease (" + quorum.lack() + ")."
+                + " Check that enough members are running, reachable and not overloaded. Call resetClusterSize"
+                + " only if the missing voters are permanently down; it does not lower a static quorum-size.";
     }
 
     private Health health(Quorum quorum) {
         UnhealthyChildren unhealthy = UnhealthyChildren.of(this.hub, this.computing.get());
         Health.Builder health = Health.up();
         if (!quorum.held()) {
-            health = Health.outOfService()
-                .withDetail(REASON, "no quorum: this member runs no children, and refuses starts"
-                        + " and stops, until it sees enough others, or resetClusterSize says that they are gone for good");
+            health = Health.outOfService().withDetail(REASON, noQuorumReason(quorum));
         }
         else if (unhealthy.isFailing(this.failingShare)) {
             health = Health.outOfService().withDetail(REASON, unhealthy.failing());

@@ -13,8 +13,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Adds the hubs to the application's info, unless
- * {@code management.info.processhub.enabled} is false.
+ * Auto-configuration that adds the hubs to the {@code info} endpoint. Set {@code
+ * management.info.processhub.enabled} to {@code false} to disable it.
  */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")
 @ConditionalOnClass({ InfoContributor.class, ConditionalOnEnabledInfoContributor.class })

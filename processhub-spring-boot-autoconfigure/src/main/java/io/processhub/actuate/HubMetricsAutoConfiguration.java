@@ -17,7 +17,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Adds meters and observations of the hubs where Micrometer is there and has a registry.
+ * Auto-configuration for the meters and observations of the hubs. Applies when Micrometer
+ * is on the class path and a corresponding registry bean exists.
  */
 @AutoConfiguration(afterName = { "io.processhub.autoconfigure.ProcessHubAutoConfiguration",
         "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
@@ -25,7 +26,6 @@ import org.springframework.util.function.SingletonSupplier;
 @ConditionalOnBean(HubParts.class)
 public final class HubMetricsAutoConfiguration {
 
-    /** Meters. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
     @ConditionalOnBean(MeterRegistry.class)
@@ -38,7 +38,6 @@ public final class HubMetricsAutoConfiguration {
 
     }
 
-    /** Observations. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ObservationRegistry.class)
     @ConditionalOnBean(ObservationRegistry.class)

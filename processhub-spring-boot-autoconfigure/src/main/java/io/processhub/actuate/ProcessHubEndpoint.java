@@ -31,9 +31,12 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * Shows operators what runs where and why, in pages, and lets them act if the endpoint's
- * access is unrestricted. Answers from what this member knows; only {@code stop} waits,
- * at most 10 s.
+ * Actuator endpoint that shows which children run where and why. If its access is
+ * unrestricted, it also accepts operator actions.
+ * <p>
+ * Read operations use this member's view of the cluster, and long lists are paged. The
+ * {@code start}, {@code stop} and {@code move} actions block until they complete or time
+ * out.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {
@@ -44,7 +47,7 @@ public final class ProcessHubEndpoint {
 
     private static final List<String> PARTS = List.of("members", "children", "child", "moves", "ring", "plan");
 
-    /** Operations that are answered when they are done. */
+    /** The actions that respond only after they have completed. */
     private static final Set<String> DONE = Set.of("start", "stop", "move");
 
     private final List<OperatedHub> hubs;
@@ -66,22 +69,45 @@ public final class ProcessHubEndpoint {
         this.moves = moves;
     }
 
-    /** All hubs of this application. */
+    /**
+     * Return an overview of all hubs of this application.
+     * @return one overview for each hub
+     */
     @ReadOperation
     public HubOverview.All hubs() {
         return new HubOverview.All(this.hubs.stream().map(HubOverview::of).toList());
     }
 
-    /** One hub. */
+    /**
+     * Return an overview of one hub.
+     * @param hub the ID of the hub
+     * @return the overview, or a problem with status 404 if the hub is unknown
+     */
     @ReadOperation
     public WebEndpointResponse<Object> hub(@Selector String hub) {
         return EndpointResponses.of(OK, () -> HubOverview.of(find(hub)));
     }
 
     /**
-     * Part of a hub: its members, children (tag, member, state, limit, after), one child
-     * (id), moves (id, member, limit), ring, or plan (join, leave, or member; weight,
-     * limit, after).
+     * Return one aspect of a hub. Each part accepts only the parameters listed for it.
+     * @param context the security context, which determines whether argument and metadata
+     * values are shown
+     * @param hub the ID of the hub
+     * @param part one of {@code members}, {@code children}, {@code child}, {@code moves},
+     * {@code ring} and {@code plan}
+     * @param tag the tag to filter by ({@code children})
+     * @param member the boot ID or address of the member to filter by ({@code children},
+     * {@code moves}) or whose weight would change ({@code plan})
+     * @param state the state to filter by ({@code children})
+     * @param limit the maximum number of entries ({@code children}, {@code moves}, {@code
+     * plan})
+     * @param after the child ID after which the page starts ({@code children}, {@code
+     * plan})
+     * @param id the ID of a child ({@code child}, {@code moves})
+     * @param join the address of a member that would join ({@code plan})
+     * @param leave the boot ID or address of a member that would leave ({@code plan})
+     * @param weight the weight of the member that would join or change ({@code plan})
+     * @return the requested part, or a problem that explains why the request was rejected
      */
     @ReadOperation
     public WebEndpointResponse<Object> part(SecurityContext context, @Selector String hub, @Selector String part,
@@ -107,7 +133,7 @@ public final class ProcessHubEndpoint {
 
     private ChildDetails child(SecurityContext context, OperatedHub hub, @Nullable String id) {
         if (id == null) {
-            throw new IllegalArgumentException("id: not set (expected: the name of a child)");
+            throw new IllegalArgumentException("id: not set (expected: the ID of a child)");
         }
         ChildKey key = ChildKey.of(id);
         return ChildPage.find(hub, key)
@@ -116,11 +142,28 @@ public final class ProcessHubEndpoint {
     }
 
     /**
-     * Acts: {@code start} (id, type, args, tags), {@code stop} (id), {@code restart}
-     * (id), {@code move} (id, member), {@code cordon} (member), {@code uncordon}
-     * (member), {@code weight} (weight, member), {@code drain} (member),
-     * {@code rebalance}, {@code reset-cluster-size} (members, force). What is accepted
-     * but not done yet is answered with 202.
+     * Perform an operator action and publish an audit event for it. Each action accepts
+     * only the parameters listed for it.
+     * @param context the security context, which identifies the operator
+     * @param hub the ID of the hub
+     * @param operation one of {@code start}, {@code stop}, {@code restart}, {@code move},
+     * {@code cordon}, {@code uncordon}, {@code weight}, {@code drain}, {@code
+     * pause-moves}, {@code resume-moves}, {@code rebalance} and {@code
+     * reset-cluster-size}
+     * @param id the ID of the child ({@code start}, {@code stop}, {@code restart}, {@code
+     * move})
+     * @param member the boot ID or address of the destination ({@code move}), or of the
+     * affected member, which defaults to this member ({@code cordon}, {@code uncordon},
+     * {@code weight}, {@code drain})
+     * @param members the new cluster size ({@code reset-cluster-size})
+     * @param weight the member's new weight ({@code weight})
+     * @param force {@code true} to allow a size greater than the number of visible
+     * members ({@code reset-cluster-size})
+     * @param type the child type ({@code start})
+     * @param args the child's arguments as JSON ({@code start})
+     * @param tags the child's tags, separated by commas ({@code start})
+     * @return the result with status 200 if the action has completed or 202 if it has
+     * only been accepted, or a problem that explains why it was rejected
      */
     @WriteOperation
     public WebEndpointResponse<Object> act(SecurityContext context, @Selector String hub, @Selector String operation,

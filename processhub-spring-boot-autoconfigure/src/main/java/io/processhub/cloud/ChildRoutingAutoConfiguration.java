@@ -14,8 +14,10 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Lets Spring Cloud LoadBalancer, where it is there, send requests to the member that
- * runs a child, unless {@code processhub.routing.enabled} is false.
+ * Auto-configuration that makes Spring Cloud LoadBalancer route a request to the member
+ * that runs a given child. Set {@code processhub.routing.enabled} to {@code false} to
+ * disable it.
+ * @see ChildRoutingSupplier
  */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")
 @ConditionalOnClass({ DiscoveryClient.class, ServiceInstanceListSupplier.class, LoadBalancerClientSpecification.class })
@@ -24,8 +26,8 @@ import org.springframework.context.annotation.Bean;
 public final class ChildRoutingAutoConfiguration {
 
     /**
-     * Names no service, so that it takes no other specification's place; the
-     * configuration looks for ours.
+     * Register a default specification, because one for a named service would replace the
+     * application's own. The configuration itself checks for this application's service.
      */
     @Bean
     @ConditionalOnMissingBean(name = "processHubChildRouting")

@@ -16,21 +16,25 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Sends a request that names a child in its header {@value #HEADER} to the instance whose
- * member runs this child, its active replica if there are several. Leaves the choice to
- * the load balancer if the request names none, if there is no such child, if nobody runs
- * it at the moment, or if the registry does not know the member's instance (yet).
+ * {@link ServiceInstanceListSupplier} that routes a request to the instance that runs the
+ * child named in the {@value #HEADER} header. If the child has several replicas, the
+ * active one is selected.
+ * <p>
+ * All instances are returned, leaving the choice to the load balancer, if the header is
+ * absent, the child does not exist, no member currently runs it, or the service registry
+ * does not list that member's instance yet.
  */
 public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSupplier {
 
-    /** Header of a request with the id of a child. */
+    /** The name of the request header that contains the child ID. */
     public static final String HEADER = "X-ProcessHub-Child";
 
     private final ChildRoutes routes;
 
     /**
-     * Routing among the instances that another supplier knows.
-     * @param hubs where children are looked for, in this order
+     * Create a supplier that filters the instances of another supplier.
+     * @param delegate the supplier of all instances of the service
+     * @param hubs the hubs to search for the child, in order
      */
     public ChildRoutingSupplier(ServiceInstanceListSupplier delegate, List<Hub> hubs) {
         super(delegate);
@@ -43,7 +47,7 @@ public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSup
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // as Spring Cloud has it
+    @SuppressWarnings("rawtypes") // The overridden method declares a raw type.
     public Flux<List<ServiceInstance>> get(Request request) {
         Flux<List<ServiceInstance>> all = this.delegate.get(request);
         String child = childOf(request);

@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets members find each other through Spring Cloud's {@link DiscoveryClient} where it is
- * there, and tells registries where this member listens.
+ * Auto-configuration that lets members discover each other through Spring Cloud's {@link
+ * DiscoveryClient}, and publishes this member's address in the service registry.
  */
 @AutoConfiguration(afterName = { "io.processhub.autoconfigure.ProcessHubAutoConfiguration",
         "org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration",
@@ -48,12 +48,17 @@ public final class HubDiscoveryAutoConfiguration {
         return new Announcement(() -> address(hubs), registrations);
     }
 
-    /** All hubs of an application have one member of Hazelcast. */
+    /**
+     * Return the address of any hub, since all hubs of an application share one Hazelcast
+     * member.
+     */
     private static String address(ObjectProvider<HubParts> hubs) {
         return hubs.stream().findFirst().orElseThrow().hub().localMember().name();
     }
 
-    /** Where a registry may be asked. */
+    /**
+     * Configures member lookup in the service registry if blocking discovery is enabled.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnDiscoveryEnabled
     @ConditionalOnBlockingDiscoveryEnabled
@@ -70,7 +75,7 @@ public final class HubDiscoveryAutoConfiguration {
 
     }
 
-    /** Eureka's own client. */
+    /** Publishes the member's address through the native Eureka client. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ApplicationInfoManager.class)
     static class Eureka {

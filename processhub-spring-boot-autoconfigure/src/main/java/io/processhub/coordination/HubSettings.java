@@ -11,24 +11,26 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.internal.protocol.SharedSettings;
 
 /**
- * What a hub was told about how to go about its work. The same on every member.
+ * The settings that a hub runs with. They must be the same on every member.
  *
- * @param hubId name of the hub
- * @param distribution who owns a child
- * @param redundancy how many replicas it has
- * @param migration how it moves
- * @param synchronization how news of it spread
- * @param partitionTolerance how many members must be together to run children
- * @param lease how long a member may run them after it was last confirmed
- * @param restart what follows a crash, unless its spec says otherwise
- * @param helloInterval time between two introductions of this member to the others
- * @param retryDelay time before something that failed is tried again
- * @param tombstoneRetention how long stopped children are remembered; 144 times as long
- * while a member is missed that may come back
- * @param recovery how children are taken over that come back from the durable store
- * @param shared those of them that members compare
- * @param crashWindow time after a takeover in which the loss of the new member makes the
- * child a suspect; zero turns the quarantine off
+ * @param hubId the ID of the hub
+ * @param distribution the strategy that selects the owners of a child
+ * @param redundancy the strategy that determines the number and roles of a child's
+ * replicas
+ * @param migration the strategy that moves children between members
+ * @param synchronization the strategy that propagates registry changes
+ * @param partitionTolerance the strategy that determines how many members must be
+ * connected to run children
+ * @param lease the lease settings, which apply under a quorum strategy
+ * @param restart the restart policy for children whose spec does not specify one
+ * @param helloInterval the interval at which this member announces itself to the others
+ * @param retryDelay the delay before a failed operation is retried
+ * @param tombstoneRetention how long the records of stopped children are retained; 144
+ * times as long while a member that may return is missing
+ * @param recovery the settings for restoring children from the durable store
+ * @param shared the settings that members exchange and compare
+ * @param crashWindow the time after a takeover during which the loss of the new member
+ * makes the child a crash suspect; zero disables the quarantine
  */
 public record HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
         MigrationStrategy migration, SynchronizationStrategy synchronization,
@@ -36,18 +38,23 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
         Duration helloInterval, Duration retryDelay, Duration tombstoneRetention, RecoverySettings recovery,
         SharedSettings shared, Duration crashWindow) {
 
-    /** Time between two introductions, unless set. */
+    /** The default {@link #helloInterval()}. */
     public static final Duration HELLO_INTERVAL = Duration.ofSeconds(10);
 
-    /** Delay before a retry, unless set. */
+    /** The default {@link #retryDelay()}. */
     public static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** How long stopped children are remembered, unless set. */
+    /** The default {@link #tombstoneRetention()}. */
     public static final Duration TOMBSTONE_RETENTION = Duration.ofMinutes(10);
 
-    /** Default of {@link #crashWindow()}. */
+    /** The default {@link #crashWindow()}. */
     public static final Duration CRASH_WINDOW = Duration.ofMinutes(1);
 
+    /**
+     * Create settings with all components.
+     * @throws IllegalArgumentException if an interval, the retry delay or a non-zero
+     * crash window is not positive or exceeds 365 days
+     */
     public HubSettings {
         if (!crashWindow.isZero()) {
             requirePositive("crash-window", crashWindow);
@@ -64,6 +71,17 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
         }
     }
 
+    /**
+     * Create settings with the default timing and recovery settings.
+     * @param hubId the ID of the hub
+     * @param distribution the distribution strategy
+     * @param redundancy the redundancy strategy
+     * @param migration the migration strategy
+     * @param synchronization the synchronization strategy
+     * @param partitionTolerance the partition tolerance strategy
+     * @param lease the lease settings
+     * @param restart the default restart policy
+     */
     public HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
             MigrationStrategy migration, SynchronizationStrategy synchronization,
             PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart) {
@@ -71,6 +89,20 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
                 HELLO_INTERVAL, RETRY_DELAY, TOMBSTONE_RETENTION);
     }
 
+    /**
+     * Create settings with the default recovery settings and crash window.
+     * @param hubId the ID of the hub
+     * @param distribution the distribution strategy
+     * @param redundancy the redundancy strategy
+     * @param migration the migration strategy
+     * @param synchronization the synchronization strategy
+     * @param partitionTolerance the partition tolerance strategy
+     * @param lease the lease settings
+     * @param restart the default restart policy
+     * @param helloInterval the interval at which this member announces itself
+     * @param retryDelay the delay before a failed operation is retried
+     * @param tombstoneRetention how long the records of stopped children are retained
+     */
     public HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
             MigrationStrategy migration, SynchronizationStrategy synchronization,
             PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart,
@@ -79,6 +111,21 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
                 helloInterval, retryDelay, tombstoneRetention, RecoverySettings.DEFAULT);
     }
 
+    /**
+     * Create settings with the default crash window and no shared settings.
+     * @param hubId the ID of the hub
+     * @param distribution the distribution strategy
+     * @param redundancy the redundancy strategy
+     * @param migration the migration strategy
+     * @param synchronization the synchronization strategy
+     * @param partitionTolerance the partition tolerance strategy
+     * @param lease the lease settings
+     * @param restart the default restart policy
+     * @param helloInterval the interval at which this member announces itself
+     * @param retryDelay the delay before a failed operation is retried
+     * @param tombstoneRetention how long the records of stopped children are retained
+     * @param recovery the settings for restoring durable children
+     */
     public HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
             MigrationStrategy migration, SynchronizationStrategy synchronization,
             PartitionToleranceStrategy partitionTolerance, LeaseSettings lease, RestartPolicy restart,
@@ -87,21 +134,33 @@ public record HubSettings(String hubId, DistributionStrategy distribution, Redun
                 helloInterval, retryDelay, tombstoneRetention, recovery, SharedSettings.NONE, CRASH_WINDOW);
     }
 
-    /** The same, with another way to take over children from the durable store. */
+    /**
+     * Return a copy with different recovery settings.
+     * @param recovery the settings for restoring durable children
+     * @return the new settings
+     */
     public HubSettings with(RecoverySettings recovery) {
         return new HubSettings(this.hubId, this.distribution, this.redundancy, this.migration, this.synchronization,
                 this.partitionTolerance, this.lease, this.restart, this.helloInterval, this.retryDelay,
                 this.tombstoneRetention, recovery, this.shared, this.crashWindow);
     }
 
-    /** The same, told to other members and compared with theirs. */
+    /**
+     * Return a copy with different shared settings.
+     * @param shared the settings that members exchange and compare
+     * @return the new settings
+     */
     public HubSettings with(SharedSettings shared) {
         return new HubSettings(this.hubId, this.distribution, this.redundancy, this.migration, this.synchronization,
                 this.partitionTolerance, this.lease, this.restart, this.helloInterval, this.retryDelay,
                 this.tombstoneRetention, this.recovery, shared, this.crashWindow);
     }
 
-    /** Return a copy with another {@link #crashWindow()}. */
+    /**
+     * Return a copy with a different {@link #crashWindow()}.
+     * @param crashWindow the crash window, or zero to disable the quarantine
+     * @return the new settings
+     */
     public HubSettings withCrashWindow(Duration crashWindow) {
         return new HubSettings(this.hubId, this.distribution, this.redundancy, this.migration, this.synchronization,
                 this.partitionTolerance, this.lease, this.restart, this.helloInterval, this.retryDelay,

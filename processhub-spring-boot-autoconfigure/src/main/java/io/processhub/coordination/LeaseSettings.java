@@ -5,21 +5,28 @@ import java.time.Duration;
 import io.processhub.internal.quorum.LeaseTimes;
 
 /**
- * How long a member may run children after it was last confirmed. The same on every
- * member.
+ * Settings for the lease, a member's time-limited permission to run children under a
+ * quorum strategy. They must be the same on every member.
  *
- * @param duration from when a member asked for a confirmation to the end of what it may
- * do with it; 200 ms to 1 min
- * @param trustConnectionRefused whether a member whose node the cluster has removed
- * counts as dead at once, so that nobody waits for the end of its lease
+ * @param duration how long a lease is valid, measured from when the member requested it;
+ * 200 ms to 1 min
+ * @param trustConnectionRefused whether a member that the cluster has removed is
+ * considered dead immediately, so that its children are taken over before its lease
+ * expires
  */
 public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
 
     private static final Duration SHORTEST = Duration.ofMillis(200);
 
-    /** A second, and no trust. */
+    /**
+     * The default settings: a lease of one second, which must expire before a takeover.
+     */
     public static final LeaseSettings DEFAULT = new LeaseSettings(Duration.ofSeconds(1), false);
 
+    /**
+     * Create lease settings.
+     * @throws IllegalArgumentException if the duration is out of range
+     */
     public LeaseSettings {
         if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LeaseTimes.LONGEST) > 0) {
             throw new IllegalArgumentException("lease-duration: " + duration + " (expected: 200 ms to 1 min)");
@@ -27,13 +34,18 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
     }
 
     /**
-     * How long a voter waits for a holder that is silent.
+     * Return how long a voter waits for an unresponsive member before it grants that
+     * member's children to another one.
+     * @return the lease duration plus a margin for clock drift
      */
     public Duration patience() {
         return times().patience();
     }
 
-    /** What follows from the duration. */
+    /**
+     * Return the timeouts and intervals that are derived from the lease duration.
+     * @return the derived times
+     */
     public LeaseTimes times() {
         return new LeaseTimes(this.duration);
     }

@@ -3,12 +3,14 @@ package io.processhub.coordination;
 import java.time.Duration;
 
 /**
- * How children are taken over that come back from the durable store, after the end of all
- * members.
+ * Settings for restoring children from the durable store after all members have been
+ * down.
  *
- * @param settle how long the first members wait for the others, so that what they take
- * over need not move again; counted anew with each member that comes, four times at most
- * @param rate children that one member takes over in a second, 1 to 1,000,000
+ * @param settle how long the first members wait for others to join, so that restored
+ * children do not have to move again; 0 to 1 hour. Each joining member restarts the wait,
+ * up to four times this duration in total
+ * @param rate the number of children that one member takes over per second, 1 to
+ * 1,000,000
  */
 public record RecoverySettings(Duration settle, int rate) {
 
@@ -16,9 +18,13 @@ public record RecoverySettings(Duration settle, int rate) {
 
     private static final int MOST = 1_000_000;
 
-    /** Three seconds, and 500 children in a second. */
+    /** The default settings: wait three seconds, then restore 500 children per second. */
     public static final RecoverySettings DEFAULT = new RecoverySettings(Duration.ofSeconds(3), 500);
 
+    /**
+     * Create recovery settings.
+     * @throws IllegalArgumentException if a value is out of range
+     */
     public RecoverySettings {
         if (settle.isNegative() || settle.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("cluster-settle: " + settle + " (expected: 0 to 1 hour)");

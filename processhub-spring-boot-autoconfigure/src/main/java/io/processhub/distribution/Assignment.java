@@ -12,12 +12,16 @@ import io.processhub.ChildSpec;
 import io.processhub.Member;
 
 /**
- * Gives children to members that have room. First those that are held stay where they
- * are, as far as there is room; those that have to make room go where there is most of
- * it, which is to newcomers, and not from one old member to another. Each of the others
- * goes clockwise to the next member with room. Always in the same order of children,
- * whatever order they are given in: a child more or less changes the places of few
- * others.
+ * Assigns children to members with spare capacity, in three steps:
+ * <ol>
+ * <li>A child stays with its holder if the holder has capacity for it.</li>
+ * <li>A child that exceeds its holder's capacity goes to the member with the most spare
+ * capacity. It therefore moves to a new member and not between existing ones.</li>
+ * <li>Any other child goes to the next member clockwise on the ring that has
+ * capacity.</li>
+ * </ol>
+ * Children are processed in a fixed order, regardless of the input order, so adding or
+ * removing one child affects few others.
  */
 final class Assignment {
 
@@ -33,11 +37,11 @@ final class Assignment {
         this.copies = copies;
     }
 
-    /** Who holds which child now. */
+    /** Looks up the current holders of a child. */
     @FunctionalInterface
     interface Holdings {
 
-        /** Members that hold a child, among those that take children. */
+        /** Return the holders of the child among the members that accept children. */
         List<Member> of(ChildKey key);
 
     }

@@ -12,37 +12,46 @@ import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 
 /**
- * A child belongs to the next members clockwise on a ring that have room: nobody owns
- * more than {@code (1 + epsilon)} times its share of all children, rounded to whole ones.
- * A child stays with the member that holds it while that one has room, so a join moves
- * only what is above the new bound, to the newcomer, and a leave only the children of the
- * leaver.
- *
+ * {@link DistributionStrategy} that uses consistent hashing with bounded loads. A child
+ * belongs to the next members clockwise on the ring that have spare capacity. No member
+ * owns more than {@code (1 + epsilon)} times its share of all children, rounded to a
+ * whole number.
  * <p>
- * The bound holds over all children that the asking member knows. While news of starts is
- * on its way members know too few of them: they may exceed the bound, or move children
- * that could have stayed, until they look again ({@code sync-interval} at the latest).
- * Where labels leave too few members to choose from, or copies too few with room, a
- * member owns more. The cost of a question grows with the number of all children: start
- * many in one call.
+ * A child stays with its holder while that member is within the bound. A join therefore
+ * moves only the children above the new bound, to the new member, and a leave moves only
+ * the children of the departing member.
+ * <p>
+ * The bound applies to the children in the deciding member's view. While updates about
+ * new children are in flight, members may exceed the bound or move children
+ * unnecessarily, until the next reconciliation (after {@code sync-interval} at the
+ * latest). A member also exceeds the bound if labels or the number of replicas leave too
+ * few eligible members with capacity.
+ * <p>
+ * The cost of each assignment grows with the total number of children, so start many
+ * children in one call.
  */
 public final class BoundedLoad implements DistributionStrategy {
 
-    /** How much more than its share a member may own, unless set. */
+    /** The default fraction by which a member may exceed its share. */
     public static final double DEFAULT_EPSILON = 0.1;
 
     private final Rings rings;
 
     private final double epsilon;
 
+    /**
+     * Create a strategy with the default number of virtual nodes and the default bound.
+     */
     public BoundedLoad() {
         this(ConsistentHashing.DEFAULT_VIRTUAL_NODES, DEFAULT_EPSILON);
     }
 
     /**
-     * Ring of a given fineness, and a bound.
-     * @param virtualNodes points of a member of weight 1; from 1 to 10,000
-     * @param epsilon more than 0, at most 10
+     * Create a strategy with the given ring size and bound.
+     * @param virtualNodes the number of ring points for a member of weight 1, 1 to 10,000
+     * @param epsilon the fraction by which a member may exceed its share; more than 0, at
+     * most 10
+     * @throws IllegalArgumentException if a value is out of range
      */
     public BoundedLoad(int virtualNodes, double epsilon) {
         if (!(epsilon > 0 && epsilon <= 10)) {
@@ -57,7 +66,10 @@ public final class BoundedLoad implements DistributionStrategy {
         return true;
     }
 
-    /** Owners as if there were no other children, and nobody held any of these. */
+    /**
+     * Return the owners as if no other children existed and none of the given children
+     * had a holder.
+     */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
         return assign(specs, specs, members, copies, (key) -> List.of());

@@ -13,25 +13,29 @@ import io.processhub.MemberId;
 import io.processhub.Placement;
 
 /**
- * A child belongs to the next members clockwise on a ring. When a member joins, children
- * move to it only; when one leaves, only its children move. Members get shares in
- * proportion to their weights, give or take about {@code 1 / sqrt(virtual nodes)}.
+ * {@link DistributionStrategy} that assigns a child to the next members clockwise on a
+ * hash ring. This is the default strategy.
+ * <p>
+ * When a member joins, children move only to that member. When a member leaves, only its
+ * children move. Each member's share is proportional to its weight, with a relative
+ * deviation of about {@code 1 / sqrt(virtual nodes)}.
  */
 public final class ConsistentHashing implements DistributionStrategy {
 
-    /** Points of a member of weight 1, unless set. */
+    /** The default number of ring points for a member of weight 1. */
     public static final int DEFAULT_VIRTUAL_NODES = Rings.DEFAULT_VIRTUAL_NODES;
 
     private final Rings rings;
 
+    /** Create a strategy with the default number of virtual nodes. */
     public ConsistentHashing() {
         this(DEFAULT_VIRTUAL_NODES);
     }
 
     /**
-     * Ring of a given fineness.
-     * @param virtualNodes points of a member of weight 1; from 1 to 10,000; the same on
-     * every member
+     * Create a strategy with the given ring size, which must be the same on every member.
+     * @param virtualNodes the number of ring points for a member of weight 1, 1 to 10,000
+     * @throws IllegalArgumentException if the number is out of range
      */
     public ConsistentHashing(int virtualNodes) {
         this.rings = new Rings(virtualNodes);

@@ -13,10 +13,12 @@ import io.processhub.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child belongs to the members that its spec names (see
- * {@link ChildSpec#boundTo(List)}), and never moves. While none of them is here it waits
- * for them, see {@link io.processhub.ChildRecord#isPending()}; or, with a fallback, runs
- * where consistent hashing puts it until one of them is back.
+ * {@link DistributionStrategy} that assigns a child to the members named in its spec (see
+ * {@link ChildSpec#boundTo(List)}) and does not rebalance it.
+ * <p>
+ * While none of those members is available, the child is {@linkplain
+ * io.processhub.ChildRecord#isPending() pending}. With the fallback enabled, it is
+ * instead placed by consistent hashing until one of them returns.
  */
 public final class Guided implements DistributionStrategy {
 
@@ -25,8 +27,8 @@ public final class Guided implements DistributionStrategy {
     private final ConsistentHashing hashing = new ConsistentHashing();
 
     /**
-     * Strategy with or without a fallback.
-     * @param fallback whether children run elsewhere while their members are not here
+     * Create a strategy with or without the fallback.
+     * @param fallback whether a child runs on other members while its own are unavailable
      */
     public Guided(boolean fallback) {
         this.fallback = fallback;
@@ -53,7 +55,7 @@ public final class Guided implements DistributionStrategy {
         boolean mapped = specs.stream().anyMatch((spec) -> !spec.placement().members().isEmpty());
         for (ChildSpec spec : specs) {
             String refusal = mapped ? refusal(spec, context)
-                    : "no mapping (expected: the names of its members, by StartOptions.mapping or ChildSpec.boundTo)";
+                    : "no mapping (expected: member names, set with StartOptions.mapping or ChildSpec.boundTo)";
             if (refusal != null) {
                 refusals.put(spec.key(), refusal);
             }
@@ -65,13 +67,13 @@ public final class Guided implements DistributionStrategy {
         List<String> named = spec.placement().members();
         List<String> here = context.members().stream().map(Member::name).toList();
         if (named.isEmpty()) {
-            return "missing from the mapping, which names other children of the call";
+            return "missing from the mapping, which covers only other children of this request";
         }
         if (named.size() != context.copies()) {
-            return "mapped to " + named + " (expected: as many members as it has copies, " + context.copies() + ")";
+            return "mapped to " + named + " (expected: one member per replica, " + context.copies() + " in total)";
         }
         if (!here.containsAll(named)) {
-            return "mapped to " + named + " (expected: of the members " + here + ")";
+            return "mapped to " + named + " (expected: members among " + here + ")";
         }
         boolean admitted = context.members()
             .stream()

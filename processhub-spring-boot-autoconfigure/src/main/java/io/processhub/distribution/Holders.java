@@ -10,7 +10,7 @@ import io.processhub.DistributionContext;
 import io.processhub.Member;
 import io.processhub.MemberId;
 
-/** Who holds a child, among the members that take children. */
+/** Looks up the holders of a child among the members that accept children. */
 final class Holders implements Assignment.Holdings {
 
     private final DistributionContext context;

@@ -5,7 +5,10 @@ import java.util.Deque;
 
 import io.processhub.LoadSampling;
 
-/** How busy a member is, from its samples. Not safe for several threads. */
+/**
+ * Computes a member's load as an exponentially weighted average of recent samples. This
+ * class is not thread-safe.
+ */
 public final class LoadAverage {
 
     private final LoadSampling sampling;
@@ -13,17 +16,23 @@ public final class LoadAverage {
     /** Newest first. */
     private final Deque<Double> samples = new ArrayDeque<>();
 
+    /**
+     * Create an average without samples.
+     * @param sampling the number of samples to retain and their decay factor
+     */
     public LoadAverage(LoadSampling sampling) {
         this.sampling = sampling;
     }
 
     /**
-     * One sample, from 0 to 1.
+     * One measurement of a member's load. Each value ranges from 0 to 1.
      *
-     * @param cpu part of the CPU time that the process uses
-     * @param queue virtual threads that wait for a carrier, 1 if there are many
-     * @param children of the hub's children, compared with the other members
-     * @param memory part of the heap in use
+     * @param cpu the fraction of CPU time that the process uses
+     * @param queue the backlog of virtual threads that wait for a carrier thread, 1 if it
+     * is large
+     * @param children the number of children on this member, relative to the other
+     * members
+     * @param memory the fraction of the heap in use
      */
     public record Sample(double cpu, double queue, double children, double memory) {
 
@@ -31,14 +40,18 @@ public final class LoadAverage {
             return 0.4 * part(this.cpu) + 0.3 * part(this.queue) + 0.2 * part(this.children) + 0.1 * part(this.memory);
         }
 
-        /** What cannot be measured counts as nothing. */
+        /** Clamp a value, treating an unavailable measurement as zero. */
         private static double part(double value) {
             return Double.isNaN(value) ? 0 : Math.clamp(value, 0, 1);
         }
 
     }
 
-    /** Takes a sample; answers the average, from 0 to 1. */
+    /**
+     * Add a sample and return the new average.
+     * @param sample the latest measurement
+     * @return the average load, from 0 to 1
+     */
     public double add(Sample sample) {
         this.samples.addFirst(sample.score());
         if (this.samples.size() > this.sampling.history()) {

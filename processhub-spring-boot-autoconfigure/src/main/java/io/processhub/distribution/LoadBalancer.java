@@ -17,36 +17,41 @@ import io.processhub.LoadSampling;
 import io.processhub.Member;
 
 /**
- * New children go to members in proportion to {@code max(0.1, 1 - load)}, times the
- * member's weight; a child that is held stays where it is. When a member leaves, its
- * children are shared out in the same way; a join moves nothing, unless it is to.
- *
+ * {@link DistributionStrategy} that assigns new children to members in proportion to
+ * {@code max(0.1, 1 - load)} times the member's weight. A child that has a holder stays
+ * there. When a member leaves, its children are distributed like new ones. A join moves
+ * no children unless {@code rebalanceOnJoin} is set.
  * <p>
- * Members are drawn by weighted rendezvous hashing of child and member, with loads
- * rounded to tenths. So members that know the same loads name the same owner without
- * asking a leader, and those whose loads differ by a tenth disagree on few children.
+ * Members are selected by weighted rendezvous hashing of the child and the member, with
+ * loads rounded to tenths. Members that know the same loads therefore select the same
+ * owner without a leader, and members whose loads differ by a tenth disagree on few
+ * children.
  */
 public final class LoadBalancer implements DistributionStrategy {
 
-    /** A load every 10 s; the newest 30 count, each 0.9 times as much as the next one. */
+    /**
+     * The default sampling: one sample every 10 s, a history of 30, and a decay factor of
+     * 0.9.
+     */
     public static final LoadSampling DEFAULT_SAMPLING = new LoadSampling(Duration.ofSeconds(10), 30, 0.9);
 
-    /** Even the busiest member takes some. */
+    /** The minimum share, so that even a fully loaded member receives some children. */
     private static final double LEAST = 0.1;
 
     private final LoadSampling sampling;
 
     private final boolean rebalanceOnJoin;
 
+    /** Create a strategy with the default sampling that does not rebalance. */
     public LoadBalancer() {
         this(DEFAULT_SAMPLING, false);
     }
 
     /**
-     * Strategy with its settings.
-     * @param sampling how members find out how busy they are
-     * @param rebalanceOnJoin whether children that are held may move when members have
-     * come or gone
+     * Create a strategy with the given settings.
+     * @param sampling how members measure their load
+     * @param rebalanceOnJoin whether children that have a holder may move when members
+     * join or leave
      */
     public LoadBalancer(LoadSampling sampling, boolean rebalanceOnJoin) {
         this.sampling = sampling;
@@ -63,7 +68,10 @@ public final class LoadBalancer implements DistributionStrategy {
         return true;
     }
 
-    /** Owners as if all members were idle, and nobody held any of these. */
+    /**
+     * Return the owners as if all members were idle and none of the given children had a
+     * holder.
+     */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
         return draw(specs, members, copies, Member::weight, (key) -> List.of());
@@ -102,7 +110,10 @@ public final class LoadBalancer implements DistributionStrategy {
         return owners;
     }
 
-    /** The least of such lots falls to a member with the probability of its share. */
+    /**
+     * Return the rendezvous score. A member has the lowest score with a probability
+     * proportional to its share.
+     */
     private static double lot(ChildKey key, Member member, ToDoubleFunction<Member> share) {
         double uniform = ((TextHash.of(member.place() + '#' + key.value()) >>> 11) + 0.5) * 0x1.0p-53;
         return -StrictMath.log(uniform) / share.applyAsDouble(member);

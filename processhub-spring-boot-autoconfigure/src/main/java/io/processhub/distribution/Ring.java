@@ -16,18 +16,20 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 
 /**
- * Points on a circle of hash values, each belonging to a member. Made from the places of
- * members, mostly their names, which survive their restarts: a restarted member finds its
- * old one. Immutable.
+ * An immutable consistent hash ring. A member's points are derived from its {@link
+ * Member#place()}, usually its name, which survives a restart. A restarted member
+ * therefore gets the same points again.
  */
 final class Ring {
 
-    /** Of 2^64, odd: its multiples are far apart from each other. */
+    /**
+     * 2^64 divided by the golden ratio. It is odd, and its multiples are evenly spread.
+     */
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
     private final List<Member> members;
 
-    /** In order; the lowest bits of each are the place of its member in the list. */
+    /** The sorted points. The lowest bits of each hold its member's index in the list. */
     private final long[] points;
 
     private final long placeBits;
@@ -35,7 +37,7 @@ final class Ring {
     private final List<List<Member>> single;
 
     Ring(List<Member> members, int virtualNodes) {
-        // whoever knows them in another order has to come to the same result
+        // Sort the members so that the ring does not depend on the input order.
         this.members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
         this.single = this.members.stream().map(List::of).toList();
         this.placeBits = (Long.highestOneBit(Math.max(1, members.size())) << 1) - 1;
@@ -53,10 +55,7 @@ final class Ring {
             .map((number) -> TextHash.spread(name + number * GOLDEN_RATIO));
     }
 
-    /**
-     * The members of the next points clockwise from the key, each once, at most
-     * {@code copies}.
-     */
+    /** Return up to {@code copies} distinct members, clockwise from the key. */
     List<Member> owners(ChildKey key, int copies) {
         if (this.points.length == 0) {
             return List.of();
@@ -65,7 +64,7 @@ final class Ring {
         return (copies == 1) ? this.single.get(place(first)) : distinctFrom(first, copies);
     }
 
-    /** Part of the circle that belongs to each member. */
+    /** Return the fraction of the ring that belongs to each member. */
     Map<MemberId, Double> shares() {
         Map<MemberId, Double> shares = new LinkedHashMap<>();
         this.members.forEach((member) -> shares.put(member.id(), 0.0));
@@ -76,14 +75,14 @@ final class Ring {
         return shares;
     }
 
-    /** A single point has the whole circle before it. */
+    /** Convert an arc to a fraction of the ring. A single point covers the whole ring. */
     private double part(long arc) {
         return (this.points.length == 1) ? 1 : (arc >>> 1) * 0x1p-63;
     }
 
     /**
-     * The members of the next points clockwise from the key that have room, each once, at
-     * most {@code copies}; fewer if fewer have room.
+     * Return up to {@code copies} distinct members that have spare capacity, clockwise
+     * from the key.
      */
     List<Member> owners(ChildKey key, int copies, Predicate<Member> room) {
         List<Member> owners = new ArrayList<>(copies);

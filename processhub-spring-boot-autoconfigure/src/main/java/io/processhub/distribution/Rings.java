@@ -8,13 +8,15 @@ import io.processhub.Member;
 import io.processhub.Placement;
 
 /**
- * A ring for each set of labels that specs require, made of the members that offer them,
- * and kept until the members change. Several hubs may share a strategy: what is kept is
- * replaced as a whole, and each question has a copy of its own.
+ * Caches one {@link Ring} for each set of labels that specs require, built from the
+ * members that have those labels. The cache is valid until the members change.
+ * <p>
+ * Several hubs may share a strategy, so the cache is replaced as a whole and each lookup
+ * works on its own copy.
  */
 final class Rings {
 
-    /** Points of a member of weight 1, unless set. */
+    /** The default number of ring points for a member of weight 1. */
     static final int DEFAULT_VIRTUAL_NODES = 256;
 
     private final int virtualNodes;
@@ -31,14 +33,14 @@ final class Rings {
     private record Kept(List<Member> members, Map<Map<String, String>, Ring> rings) {
     }
 
-    /** The rings of some members, for one question. */
+    /** Return the rings of the given members, for use in a single lookup. */
     Question of(List<Member> members) {
         Kept last = this.kept;
         return members.equals(last.members()) ? new Question(last.members(), last.rings())
                 : new Question(List.copyOf(members), Map.of());
     }
 
-    /** Rings of the same members. */
+    /** The rings of one list of members, built on demand. */
     final class Question {
 
         private final List<Member> members;

@@ -9,17 +9,14 @@ import java.util.function.Predicate;
 import io.processhub.Member;
 import org.jspecify.annotations.Nullable;
 
-/** How many more children each member may own. */
+/** Tracks how many more children each member may own. */
 final class Room {
 
     private final Map<Member, Integer> all = new HashMap<>();
 
     private final Map<Member, Integer> left = new HashMap<>();
 
-    /**
-     * Room for so many children, with a bound for each member in proportion to its
-     * weight.
-     */
+    /** Give each member a capacity that is proportional to its weight. */
     Room(List<Member> members, int children, int copies, double epsilon) {
         double weights = members.stream().mapToDouble(Member::weight).sum();
         int wanted = Math.min(copies, members.size());
@@ -34,7 +31,10 @@ final class Room {
         return this.left.getOrDefault(member, 0) > 0;
     }
 
-    /** Of some members the one with the most room for its size; null if none has any. */
+    /**
+     * Return the matching member with the largest fraction of spare capacity, or {@code
+     * null} if none has capacity left.
+     */
     @Nullable Member most(Predicate<Member> some) {
         return this.left.keySet()
             .stream()

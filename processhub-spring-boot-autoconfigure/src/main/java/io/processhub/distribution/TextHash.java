@@ -1,12 +1,16 @@
 package io.processhub.distribution;
 
-/** Hash of texts with 64 bits, the same on all members. */
+/** A 64-bit string hash that gives the same result on every member. */
 public final class TextHash {
 
     private TextHash() {
     }
 
-    /** FNV-1a over the characters, then {@link #spread}. */
+    /**
+     * Hash a string by applying FNV-1a to its characters, followed by {@link #spread}.
+     * @param text the string to hash
+     * @return the hash
+     */
     public static long of(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
@@ -16,7 +20,9 @@ public final class TextHash {
     }
 
     /**
-     * The finalizer of MurmurHash3, which spreads what little differs over all 64 bits.
+     * Apply the MurmurHash3 finalizer, which spreads small differences over all 64 bits.
+     * @param value the value to mix
+     * @return the mixed value
      */
     public static long spread(long value) {
         long hash = value;

@@ -26,27 +26,35 @@ import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The tables of the durable store, and how they are made.
+ * Names, creates and checks the tables of the durable store and the arbiter.
  *
- * @param prefix what their names begin with, a schema of the database included
+ * @param prefix the prefix of the table names, optionally qualified with a schema
  */
 public record DurableTables(String prefix) {
 
-    /** What the names begin with, unless set. */
+    /** The default table prefix. */
     public static final String PREFIX = "PROCESSHUB_";
 
-    /** What PostgreSQL and H2 say to a user without the right. */
+    /** The SQL states with which PostgreSQL and H2 report a missing privilege. */
     private static final Set<String> FORBIDDEN = Set.of("42501", "90096");
 
-    /** MySQL and MariaDB have the state of any bad statement, and this code. */
+    /**
+     * The error code for a missing privilege in MySQL and MariaDB, whose SQL state is the
+     * same as for a syntax error.
+     */
     private static final int DENIED = 1142;
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]*");
 
+    /**
+     * Create the table names for a prefix.
+     * @throws IllegalArgumentException if the prefix is not a plain SQL identifier,
+     * optionally qualified with a schema
+     */
     public DurableTables {
         if (!NAME.matcher(prefix).matches()) {
             throw new IllegalArgumentException("table-prefix: " + prefix
-                    + " (expected: letters, digits and _, after the name of a schema and a dot if need be)");
+                    + " (expected: letters, digits and _, optionally preceded by a schema name and a dot)");
         }
     }
 
@@ -66,7 +74,13 @@ public record DurableTables(String prefix) {
         return this.prefix + "RULING";
     }
 
-    /** Whether the database lives and dies with this JVM. */
+    /**
+     * Return whether the database is an in-memory H2 database, whose data ends with this
+     * JVM.
+     * @param database the database to check
+     * @return {@code true} if it is in memory, {@code false} if it is not or is
+     * unreachable
+     */
     public static boolean isEmbedded(DataSource database) {
         try {
             String url = JdbcUtils.extractDatabaseMetaData(database, (about) -> about.getURL());
@@ -78,15 +92,23 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Makes the tables that are missing. Members that start together may all do so.
-     * @throws UnsupportedDatabaseException if the database is none that is supported
-     * @throws RuntimeException if it does not answer, or refuses
+     * Create the missing tables of the durable store. Several members may call this
+     * method concurrently.
+     * @param database the database in which to create the tables
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws RuntimeException if the database is unreachable or rejects the statements
      */
     public void create(DataSource database) {
         create(database, Dialect.of(database).script(), List.of(children(), states()));
     }
 
-    /** Makes the table of the arbiter if it is missing, as {@link #create} does. */
+    /**
+     * Create the arbiter's table if it is missing. Several members may call this method
+     * concurrently.
+     * @param database the database in which to create the table
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws RuntimeException if the database is unreachable or rejects the statements
+     */
     public void createForArbiter(DataSource database) {
         create(database, Dialect.of(database).arbiterScript(), List.of(arbiterTable()));
     }
@@ -95,13 +117,13 @@ public record DurableTables(String prefix) {
         byte[] script = script(name).getBytes(StandardCharsets.UTF_8);
         try {
             ResourceDatabasePopulator populator = new ResourceDatabasePopulator(new ByteArrayResource(script));
-            // what stands in comments is meant for MySQL, or for MariaDB
+            // Pass block comments through, because MySQL and MariaDB execute them.
             populator.setBlockCommentStartDelimiter("/*-");
             populator.execute(database);
         }
         catch (ScriptException ex) {
-            // another member was quicker: PostgreSQL notices that too late for "if not
-            // exists"
+            // In PostgreSQL, "if not exists" fails if another member creates the table
+            // concurrently.
             if (isMissingFrom(database, tables)) {
                 throw ex;
             }
@@ -111,7 +133,7 @@ public record DurableTables(String prefix) {
     private String script(String name) {
         try (InputStream script = DurableTables.class.getResourceAsStream(name)) {
             if (script == null) {
-                throw new IllegalStateException(name + " is missing beside " + DurableTables.class);
+                throw new IllegalStateException(name + " was not found in the package of " + DurableTables.class);
             }
             return new String(script.readAllBytes(), StandardCharsets.UTF_8).replace(PREFIX, this.prefix);
         }
@@ -121,17 +143,27 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Whether the database does not have the tables.
-     * @throws UnsupportedDatabaseException if it is none that is supported
-     * @throws PermissionDeniedDataAccessException if its user may not read them
-     * @throws DataAccessException if it does not answer
-     * @throws IllegalStateException if it does not answer
+     * Return whether a table of the durable store is missing.
+     * @param database the database to check
+     * @return {@code true} if at least one table is missing
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws PermissionDeniedDataAccessException if the user lacks read access
+     * @throws DataAccessException if the query fails
+     * @throws IllegalStateException if the database is unreachable
      */
     public boolean isMissingFrom(DataSource database) {
         return isMissingFrom(database, List.of(children(), states()));
     }
 
-    /** Whether it does not have that of the arbiter; fails as the other one does. */
+    /**
+     * Return whether the arbiter's table is missing.
+     * @param database the database to check
+     * @return {@code true} if the table is missing
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws PermissionDeniedDataAccessException if the user lacks read access
+     * @throws DataAccessException if the query fails
+     * @throws IllegalStateException if the database is unreachable
+     */
     public boolean isArbiterMissingFrom(DataSource database) {
         return isMissingFrom(database, List.of(arbiterTable()));
     }
@@ -157,8 +189,10 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Delete all children of a hub, and their states.
-     * @throws DataAccessException if that fails
+     * Delete all children of a hub and their states.
+     * @param database the database to delete from
+     * @param hubId the ID of the hub
+     * @throws DataAccessException if the deletion fails
      */
     public void deleteChildren(DataSource database, String hubId) {
         delete(database, List.of(children(), states()), hubId);
@@ -166,7 +200,9 @@ public record DurableTables(String prefix) {
 
     /**
      * Delete the arbiter's row of a hub that has no members left.
-     * @throws DataAccessException if that fails
+     * @param database the database to delete from
+     * @param hubId the ID of the hub
+     * @throws DataAccessException if the deletion fails
      */
     public void deleteArbiterRow(DataSource database, String hubId) {
         delete(database, List.of(arbiterTable()), hubId);

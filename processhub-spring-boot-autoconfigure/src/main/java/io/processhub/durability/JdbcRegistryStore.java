@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The registry of a hub in a table of a database, a row for each child. A save is one
- * transaction. Several hubs may share a table.
+ * {@link RegistryStore} that persists a hub's registry in a database table, with one row
+ * per child. Each save is one transaction. Several hubs may share the table.
  */
 public final class JdbcRegistryStore implements RegistryStore {
 
-    /** How long a database may take, unless set. */
+    /** The default transaction timeout. */
     public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
     private static final int KEYS_PER_QUERY = 1000;
@@ -51,11 +51,13 @@ public final class JdbcRegistryStore implements RegistryStore {
     private volatile @Nullable Dialect dialect;
 
     /**
-     * Store of one hub. Does not ask the database anything yet.
-     * @param tables where the rows are
-     * @param kept children whose stop is remembered for ever: those of the configuration,
-     * which would be started again otherwise
-     * @param limit how long the database may take for a transaction
+     * Create a store for one hub. The constructor does not access the database.
+     * @param database the database to use
+     * @param tables the table names
+     * @param hubId the ID of the hub
+     * @param kept the children whose rows are retained after they have stopped; these are
+     * the configured children, which would otherwise be started again
+     * @param limit the transaction timeout
      */
     public JdbcRegistryStore(DataSource database, DurableTables tables, String hubId, Set<ChildKey> kept,
             Duration limit) {
@@ -96,7 +98,7 @@ public final class JdbcRegistryStore implements RegistryStore {
                 : firstRejected(bucket, rows);
         if (rejected >= 0) {
             throw new NotStoredException("the database of processhub.durability has a newer row of child '"
-                    + rows.get(rejected).key() + "', from another part of a split network");
+                    + rows.get(rejected).key() + "', written by another side of a network partition");
         }
     }
 

@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * States of a hub's children in a table of a database, a row for each child. Several hubs
- * may share a table.
+ * {@link DurableStates} implementation that persists the states of a hub's children in a
+ * database table, with one row per child. Several hubs may share the table.
  */
 public final class JdbcStates implements DurableStates {
 
-    /** Who waits for a write has time, unless it is written before it is answered. */
+    /**
+     * The write timeout. It is generous because callers do not wait for a write, unless
+     * states are written before they are acknowledged.
+     */
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(30);
 
     private static final int MOST_BYTES = 4 << 20;
@@ -49,8 +52,11 @@ public final class JdbcStates implements DurableStates {
     private volatile @Nullable Dialect dialect;
 
     /**
-     * Store of one hub. Does not ask the database anything yet.
-     * @param limit how long the database may take to read a state
+     * Create a store for one hub. The constructor does not access the database.
+     * @param database the database to use
+     * @param tables the table names
+     * @param hubId the ID of the hub
+     * @param limit the timeout for reading a state
      */
     public JdbcStates(DataSource database, DurableTables tables, String hubId, Duration limit) {
         this.database = database;

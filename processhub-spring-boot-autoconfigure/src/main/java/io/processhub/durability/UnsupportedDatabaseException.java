@@ -2,14 +2,19 @@ package io.processhub.durability;
 
 import java.io.Serial;
 
-/** The application's database is none that is supported. */
+/** Thrown when the application's database product is not supported. */
 public final class UnsupportedDatabaseException extends RuntimeException {
 
     @Serial
     private static final long serialVersionUID = 1L;
 
+    /**
+     * Create an exception for a database product.
+     * @param product the name of the unsupported product
+     * @param supported a description of the supported products
+     */
     public UnsupportedDatabaseException(String product, String supported) {
-        super("children cannot be kept in a database of " + product + " (expected: " + supported + ")");
+        super("the database " + product + " is not supported (expected: " + supported + ")");
     }
 
 }

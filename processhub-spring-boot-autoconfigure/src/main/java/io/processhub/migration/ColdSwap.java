@@ -4,24 +4,27 @@ import io.processhub.MigrationStrategy;
 import io.processhub.internal.migration.Groups;
 
 /**
- * The child is stopped where it was, then started where it belongs. Some move at a time,
- * so that a join with many children keeps most of them working.
+ * {@link MigrationStrategy} that stops a child on the old member and then starts it on
+ * the new one. This is the default strategy. Only a limited number of children move at a
+ * time, so most of them keep running when a member joins.
  */
 public final class ColdSwap implements MigrationStrategy {
 
-    /** Children of one member that may be on their way at the same time, unless set. */
+    /** The default number of children that one member moves at a time. */
     public static final int DEFAULT_MAX_CONCURRENT_MOVES = 24;
 
     private final int maxConcurrentMoves;
 
+    /** Create a strategy with the default limit. */
     public ColdSwap() {
         this(DEFAULT_MAX_CONCURRENT_MOVES);
     }
 
     /**
-     * Moves with a limit.
-     * @param maxConcurrentMoves children of one member that may be on their way at the
-     * same time, at least 256 when it leaves; 1 or more
+     * Create a strategy with the given limit.
+     * @param maxConcurrentMoves the number of children that one member moves at a time, 1
+     * or more; raised to at least 256 while the member is leaving
+     * @throws IllegalArgumentException if the limit is less than 1
      */
     public ColdSwap(int maxConcurrentMoves) {
         if (maxConcurrentMoves < 1) {

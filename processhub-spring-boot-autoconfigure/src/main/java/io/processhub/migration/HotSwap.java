@@ -6,24 +6,29 @@ import io.processhub.MigrationStrategy;
 import io.processhub.internal.migration.Groups;
 
 /**
- * The new owner builds the bean before the child stops where it is, so that the child is
- * away for a short time only, or not at all.
+ * {@link MigrationStrategy} in which the new owner creates the child's bean before the
+ * old instance stops, so that the child is unavailable only briefly or not at all.
  *
- * @param retention longest time the old one goes on beside the new one, without handover;
- * until the new one runs at the latest
- * @param handsOver whether the state is handed over; then the two never run beside each
- * other
- * @param timeout how long the new owner may take to build the bean
- * @param maxDeferTime how long a child may go on asking for time before it has to move
- * @param maxConcurrentMoves children of one member that may be on their way at the same
- * time, at least 256 when it leaves; 1 or more
+ * @param retention without handover, the maximum time for which the old instance keeps
+ * running alongside the new one; it stops earlier if the new instance is running
+ * @param handsOver whether the state is handed over, in which case the two instances
+ * never run at the same time
+ * @param timeout how long the new owner may take to create the bean
+ * @param maxDeferTime how long a child may defer its move
+ * @param maxConcurrentMoves the number of children that one member moves at a time, 1 or
+ * more; raised to at least 256 while the member is leaving
  */
 public record HotSwap(Duration retention, boolean handsOver, Duration timeout, Duration maxDeferTime,
         int maxConcurrentMoves) implements MigrationStrategy {
 
-    /** Children of one member that may be on their way at the same time, unless set. */
+    /** The default number of children that one member moves at a time. */
     public static final int DEFAULT_MAX_CONCURRENT_MOVES = 12;
 
+    /**
+     * Create a strategy with the given settings.
+     * @throws IllegalArgumentException if {@code retention}, {@code timeout} or {@code
+     * maxConcurrentMoves} is not positive, or {@code maxDeferTime} is negative
+     */
     public HotSwap {
         positive("retention", retention);
         positive("child-migration-timeout", timeout);
@@ -36,7 +41,11 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
         }
     }
 
-    /** Hot swap with the usual times. */
+    /**
+     * Create a strategy with a retention of 5 s, a timeout of 10 s, a maximum deferral of
+     * 10 min and the default move limit.
+     * @param handsOver whether the state is handed over
+     */
     public HotSwap(boolean handsOver) {
         this(Duration.ofSeconds(5), handsOver, Duration.ofSeconds(10), Duration.ofMinutes(10),
                 DEFAULT_MAX_CONCURRENT_MOVES);

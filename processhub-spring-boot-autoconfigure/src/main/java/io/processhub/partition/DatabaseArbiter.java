@@ -6,19 +6,19 @@ import java.util.Optional;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * All members must be together, and a database has the casting vote: when some are
- * missing, those that strike them off its list first go on, and the others stop. Works
- * for any number of members, one and two included.
- *
+ * {@link PartitionToleranceStrategy} that uses a database as arbiter. Every voter must
+ * confirm each lease. When voters cannot reach each other, the side that first evicts the
+ * others from the list in the database continues, and the other side stops its children.
+ * The strategy works with any number of members, including one or two.
  * <p>
- * <strong>Danger:</strong> a database that forgets its last writes, as a replica may that
- * takes over from its primary, can let both sides of a split go on. Have it confirm
- * writes only when the replica has them.
+ * <strong>Warning:</strong> if the database loses its most recent writes, for example in
+ * a failover to an asynchronous replica, both sides of a partition may continue. Use
+ * synchronous replication.
  *
- * @param outage how long members that see each other go on while the database is away.
- * Whoever finds only members that were lost, and is none of those on the list, waits for
- * as long. Three leases apply instead while a member that was evicted for not responding
- * is expected back
+ * @param outage how long connected members continue while the database is unreachable, 10
+ * s to 1 day. A member that is not a voter and cannot reach any voter waits equally long
+ * before it replaces them. Three leases apply instead while a member that was evicted for
+ * not responding is expected to return
  */
 public record DatabaseArbiter(Duration outage) implements PartitionToleranceStrategy {
 
@@ -26,6 +26,10 @@ public record DatabaseArbiter(Duration outage) implements PartitionToleranceStra
 
     private static final Duration LONGEST = Duration.ofDays(1);
 
+    /**
+     * Create a strategy with the given outage tolerance.
+     * @throws IllegalArgumentException if {@code outage} is out of range
+     */
     public DatabaseArbiter {
         if (outage.compareTo(SHORTEST) < 0 || outage.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("outage: " + outage + " (expected: 10 s to 1 day)");

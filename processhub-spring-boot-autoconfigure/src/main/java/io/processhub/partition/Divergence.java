@@ -3,8 +3,9 @@ package io.processhub.partition;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * Every side of a split runs on. Children run on both sides until the network works
- * again, then one copy of each is kept.
+ * {@link PartitionToleranceStrategy} that requires no quorum. This is the default
+ * strategy. During a network partition, every side runs every child. When the partition
+ * heals, the duplicate instances are stopped.
  */
 public final class Divergence implements PartitionToleranceStrategy {
 

@@ -6,27 +6,35 @@ import java.util.Optional;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * A share of the members must be together: of those that are here and those that were
- * lost a short time ago.
- *
+ * {@link PartitionToleranceStrategy} that requires a percentage of the members to be
+ * connected. The total includes the current members and those that were lost recently.
  * <p>
- * <strong>Danger:</strong> up to 50 percent, both sides of a split have quorum; the hub
- * then lets no more than {@code 2 * quorum - 1} members vote. Whoever is lost is
- * forgotten after the threshold: a side that loses its members one after the other, each
- * later than the threshold, has quorum to the last one, and so may have the other side.
- * Many members that are killed within the threshold look like a split: drain them
- * instead. If most of those that vote are, nothing runs until they are back at their
- * addresses, or until {@code resetClusterSize}, also after the threshold.
+ * <strong>Warning:</strong>
+ * <ul>
+ * <li>At 50 percent or less, both sides of a partition could reach the quorum, so the hub
+ * limits the number of voters to {@code 2 * quorum - 1}.</li>
+ * <li>A lost member stops counting after the threshold. A side that loses its members one
+ * at a time, at longer intervals than the threshold, retains its quorum down to the last
+ * member, and so may the other side.</li>
+ * <li>Killing many members within the threshold looks like a partition, so drain them
+ * instead. If most voters are killed, no children run until they return at their
+ * addresses or {@code resetClusterSize} is called, even after the threshold.</li>
+ * </ul>
  *
- * @param percent share of the members that must be together, 1 to 100; more than 50 for
- * one side only
- * @param threshold how long a member that was lost without a goodbye counts; longer than
- * it takes to notice all members that a cut separates
+ * @param percent the percentage of members that must be connected, 1 to 100; above 50,
+ * only one side can reach it
+ * @param threshold how long a member that was lost without a graceful shutdown still
+ * counts; must be longer than it takes to detect all members that a partition cuts off
  */
 public record DynamicQuorum(int percent, Duration threshold) implements PartitionToleranceStrategy {
 
     private static final Duration LONGEST = Duration.ofDays(365);
 
+    /**
+     * Create a strategy with the given settings.
+     * @throws IllegalArgumentException if {@code percent} is out of range, or {@code
+     * threshold} is not positive or exceeds 365 days
+     */
     public DynamicQuorum {
         check(percent >= 1 && percent <= 100, "quorum-size", percent, "1 to 100 percent");
         check(threshold.isPositive() && threshold.compareTo(LONGEST) <= 0, "threshold-time", threshold,

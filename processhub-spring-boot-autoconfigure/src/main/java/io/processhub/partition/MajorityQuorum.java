@@ -3,25 +3,31 @@ package io.processhub.partition;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * More than half of the members must be together: of the most there have been, or of a
- * number that is given.
- *
+ * {@link PartitionToleranceStrategy} that requires more than half of the cluster size to
+ * be connected. The size is either fixed or the highest member count so far.
  * <p>
- * <strong>Danger:</strong> members that start apart do not know of each other: with an
- * initial size of 1 each of them has quorum alone. Give the size that the cluster will
- * have. Without tracking, the size must not be less than the number of members: both
- * sides of a split could have quorum (the hub then lets no more than
- * {@code 2 * quorum - 1} members vote). With tracking, members that crashed for good keep
- * counting until others take their place; tell the hub of a smaller cluster by
- * {@code resetClusterSize}, and only when the others are known to be gone: told on one
- * side of a split, both may run.
+ * <strong>Warning:</strong>
+ * <ul>
+ * <li>With an initial size of 1, members that start in isolation each have quorum.
+ * Specify the planned cluster size.</li>
+ * <li>Without tracking, the size must not be less than the number of members. Otherwise
+ * both sides of a partition could reach the quorum, so the hub limits the number of
+ * voters to {@code 2 * quorum - 1}.</li>
+ * <li>With tracking, members that have crashed permanently count until others replace
+ * them. Call {@code resetClusterSize} to shrink the cluster, but only if the missing
+ * members are known to be down. If it is called on one side of a partition, both sides
+ * may run children.</li>
+ * </ul>
  *
- * @param initialClusterSize least number of members of which more than half are needed, 1
- * or more
- * @param trackMaxSize whether the number grows with the cluster
+ * @param initialClusterSize the minimum cluster size, 1 or more
+ * @param trackMaxSize whether the size grows with the number of members
  */
 public record MajorityQuorum(int initialClusterSize, boolean trackMaxSize) implements PartitionToleranceStrategy {
 
+    /**
+     * Create a strategy with the given settings.
+     * @throws IllegalArgumentException if {@code initialClusterSize} is less than 1
+     */
     public MajorityQuorum {
         if (initialClusterSize < 1) {
             throw new IllegalArgumentException(

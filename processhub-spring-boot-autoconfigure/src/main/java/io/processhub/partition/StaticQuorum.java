@@ -6,25 +6,33 @@ import java.util.Optional;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * A fixed number of members must be together, however many there are.
- *
+ * {@link PartitionToleranceStrategy} that requires a fixed number of members to be
+ * connected, regardless of the cluster size.
  * <p>
- * <strong>Danger:</strong> must not be given more than {@code 2 * size - 1} members: both
- * sides of a split could have quorum. The hub lets no more than that many vote, so that
- * nothing runs twice; members beyond them add work but no safety. If most of those that
- * vote crash at once, nothing runs until they are back at their addresses, or until
- * {@code resetClusterSize}, however many others there are. With fewer than {@code size}
- * members nothing runs, also when they were stopped on purpose.
+ * <strong>Warning:</strong>
+ * <ul>
+ * <li>With more than {@code 2 * size - 1} members, both sides of a partition could reach
+ * the quorum, so the hub limits the number of voters to that figure. Further members run
+ * children but add no fault tolerance.</li>
+ * <li>If most voters crash at once, no children run until they return at their addresses
+ * or {@code resetClusterSize} is called, however many other members remain.</li>
+ * <li>With fewer than {@code size} members no children run, even if the other members
+ * were stopped deliberately.</li>
+ * </ul>
  *
- * @param size members that must be together, 1 or more; with 1, a single member votes,
- * and nothing runs without it
- * @param startupConfirm whether starts are refused until there has been a quorum;
- * otherwise they wait for it
+ * @param size the number of members that must be connected, 1 or more; with 1, a single
+ * member votes and no children run without it
+ * @param startupConfirm whether starts are rejected until the quorum has been reached for
+ * the first time; otherwise they wait for it
  */
 public record StaticQuorum(int size, boolean startupConfirm) implements PartitionToleranceStrategy {
 
     private static final Duration MEMORY = Duration.ofSeconds(30);
 
+    /**
+     * Create a strategy with the given settings.
+     * @throws IllegalArgumentException if {@code size} is less than 1
+     */
     public StaticQuorum {
         if (size < 1) {
             throw new IllegalArgumentException("quorum-size: " + size + " (expected: 1 or more)");
@@ -37,8 +45,8 @@ public record StaticQuorum(int size, boolean startupConfirm) implements Partitio
     }
 
     /**
-     * Whoever is gone does not change the size, and need not be remembered for long: only
-     * until a split that heals has healed, so that those who come back vote at once.
+     * Return 30 seconds. Lost members do not affect the quorum size, so they are
+     * remembered only to let them vote immediately after a brief partition.
      */
     @Override
     public Optional<Duration> memory() {

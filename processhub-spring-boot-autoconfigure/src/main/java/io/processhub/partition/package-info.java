@@ -1,13 +1,7 @@
 /**
- * <b>How many members must be together to run children?</b>
- *
- * <ul>
- * <li>{@link Divergence}: one is enough, on every side of a split</li>
- * <li>{@link MajorityQuorum}, {@link StaticQuorum}, {@link DynamicQuorum}: so many of
- * those that vote</li>
- * <li>{@link DatabaseArbiter}: all, and a database strikes off those that are
- * missing</li>
- * </ul>
+ * Built-in partition tolerance strategies, which determine how many members must be
+ * connected to run children. The default, {@link Divergence}, has no minimum. The other
+ * strategies require a quorum of voters.
  */
 @NullMarked
 package io.processhub.partition;

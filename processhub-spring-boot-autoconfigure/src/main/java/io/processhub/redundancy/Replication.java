@@ -4,23 +4,24 @@ import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
 
 /**
- * Several replicas of each child, on as many members.
+ * {@link RedundancyStrategy} that runs several replicas of each child, each on a
+ * different member.
  *
- * @param factor how many
- * @param model what they are to each other
- * @param signal which roles children are told
+ * @param factor the number of replicas
+ * @param model whether all replicas are active or only one
+ * @param signal the roles of which children are notified
  */
 public record Replication(Factor factor, Model model, Signal signal) implements RedundancyStrategy {
 
     /**
-     * How many replicas there are.
+     * The number of replicas of each child.
      *
-     * @param copies fixed number, 1 to {@value #MOST}; 0 stands for as many as there are
-     * members that run the hub
+     * @param copies a fixed number from 1 to {@value #MOST}, or 0 for one replica on each
+     * member of the hub
      */
     public record Factor(int copies) {
 
-        /** Most replicas that can be asked for by number. */
+        /** The maximum fixed number of replicas. */
         public static final int MOST = 100;
 
         /** One replica on each member that runs the hub. */
@@ -28,6 +29,10 @@ public record Replication(Factor factor, Model model, Signal signal) implements 
 
         static final String CLUSTER_SIZE_TEXT = "cluster-size";
 
+        /**
+         * Create a replication factor.
+         * @throws IllegalArgumentException if {@code copies} is out of range
+         */
         public Factor {
             if (copies < 0 || copies > MOST) {
                 throw refused(Integer.toString(copies));
@@ -35,8 +40,10 @@ public record Replication(Factor factor, Model model, Signal signal) implements 
         }
 
         /**
-         * Reads a number from 1, or {@code cluster-size}.
-         * @throws IllegalArgumentException if it is neither
+         * Parse a replication factor.
+         * @param text a number from 1 to {@value #MOST}, or {@code cluster-size}
+         * @return the factor
+         * @throws IllegalArgumentException if the text is neither
          */
         public static Factor of(String text) {
             if (text.equals(CLUSTER_SIZE_TEXT)) {
@@ -55,30 +62,30 @@ public record Replication(Factor factor, Model model, Signal signal) implements 
 
     }
 
-    /** What replicas are to each other. */
+    /** Determines which replicas are active. */
     public enum Model {
 
-        /** All do the work. */
+        /** All replicas are active. */
         ACTIVE_ACTIVE,
 
-        /** One does the work, the others stand by. */
+        /** One replica is active, and the others are standbys. */
         ACTIVE_PASSIVE
 
     }
 
-    /** Roles that children are told. */
+    /** Determines the roles of which children are notified. */
     public enum Signal {
 
-        /** None: they read them. */
+        /** Children are not notified and read their role from the context. */
         NONE,
 
-        /** That they are active. */
+        /** Children are notified when they become active. */
         ACTIVE,
 
-        /** That they are passive. */
+        /** Children are notified when they become passive. */
         PASSIVE,
 
-        /** Both. */
+        /** Children are notified of every role that they receive. */
         ALL
 
     }

@@ -3,7 +3,10 @@ package io.processhub.redundancy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
 
-/** One replica of each child, which is active. */
+/**
+ * {@link RedundancyStrategy} that runs a single, active instance of each child. This is
+ * the default strategy.
+ */
 public final class Singularity implements RedundancyStrategy {
 
     @Override

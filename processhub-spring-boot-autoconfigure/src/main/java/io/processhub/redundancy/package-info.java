@@ -1,4 +1,7 @@
-/** How many replicas a child has, and their roles. */
+/**
+ * Built-in redundancy strategies, which determine the number and roles of a child's
+ * replicas.
+ */
 @NullMarked
 package io.processhub.redundancy;
 

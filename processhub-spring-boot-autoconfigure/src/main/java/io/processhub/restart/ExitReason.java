@@ -1,20 +1,20 @@
 package io.processhub.restart;
 
-/** Why an incarnation has ended. */
+/** The reason why an incarnation of a child ended. */
 public sealed interface ExitReason {
 
-    /** It was told to stop. */
+    /** The child was asked to stop. */
     record Stopped() implements ExitReason {
     }
 
-    /** It returned. */
+    /** The child's {@code run} method returned. */
     record Completed() implements ExitReason {
     }
 
     /**
-     * It threw, or could not be built.
+     * The child threw an exception, or its bean could not be created.
      *
-     * @param error type and text of the exception
+     * @param error the type and message of the exception
      */
     record Failed(String error) implements ExitReason {
     }

@@ -4,32 +4,42 @@ import java.time.Duration;
 
 import org.jspecify.annotations.Nullable;
 
-/** What follows the end of an incarnation. */
+/** The action that the hub takes after an incarnation of a child has ended. */
 public sealed interface RestartDecision {
 
-    /** Start again after a delay. */
+    /**
+     * Restart the child after a delay.
+     *
+     * @param delay the time to wait before the restart
+     */
     record Restart(Duration delay) implements RestartDecision {
     }
 
-    /** Stay down until someone acts. */
+    /**
+     * Park the child, so that it stays down until it is restarted manually or moves.
+     *
+     * @param error the reason for parking the child
+     */
     record Park(String error) implements RestartDecision {
     }
 
-    /** The child is done: it should run nowhere. */
+    /** Remove the child, because it is not to run again on any member. */
     record Remove() implements RestartDecision {
     }
 
     /**
-     * What people are told of the end, null if nothing.
-     * @param before what they were told before
+     * Return the error to report for the child after this decision.
+     * @param reason the reason why the incarnation ended
+     * @param before the previously reported error, or {@code null}
+     * @return the error, or {@code null} if there is none
      */
     default @Nullable String errorAfter(ExitReason reason, @Nullable String before) {
         if (this instanceof Park park) {
             return park.error();
         }
         if (reason instanceof ExitReason.Completed && this instanceof Restart) {
-            return "its run method returned, and a permanent child is started again;"
-                    + " choose the restart mode transient if it may end";
+            return "its run method returned, and a permanent child is always restarted;"
+            + " set the restart mode to transient if the child may complete";
         }
         return (reason instanceof ExitReason.Failed failed) ? failed.error() : before;
     }

@@ -10,17 +10,18 @@ import io.processhub.RestartPolicy.Backoff;
 import io.processhub.RestartPolicy.Mode;
 
 /**
- * Restarts of one child on one member. Delays grow from restart to restart, and begin
- * anew once an incarnation has lived for the policy's window.
- *
+ * Tracks the restarts of one child on one member. The delay grows with each restart, and
+ * is reset once an incarnation has run for the policy's {@code within} window.
  * <p>
- * <b>A child is parked</b> when its {@link RestartPolicy} asks for a restart, and it has
- * had {@code maxRestarts} of them {@code within} the policy's time. The default delays
- * keep a child from ever reaching the default limit: with both, it is tried again for
- * ever. Where the policy says {@code RELOCATE}, {@code coordination.UnfitChildren} first
- * offers it to another member. A parked child keeps its claim, in the state
- * {@code FAILED}, and calls to it fail at once. It runs again after a restart by hand,
- * with new arguments, or on another member.
+ * A child is parked when its {@link RestartPolicy} calls for a restart and it has already
+ * been restarted {@code maxRestarts} times within that window. The default delays prevent
+ * a child from reaching the default limit, so with the defaults it is restarted
+ * indefinitely. If the policy specifies {@code RELOCATE}, the hub first offers the child
+ * to another member.
+ * <p>
+ * A parked child keeps its claim in the {@code FAILED} state, and calls to it fail
+ * immediately. It runs again after a manual restart, a change of its arguments, or a move
+ * to another member.
  */
 public final class RestartHistory {
 
@@ -33,9 +34,10 @@ public final class RestartHistory {
     private int attempt;
 
     /**
-     * No restarts yet.
-     * @param seed spreads the delays of children that fail at the same moment; different
-     * for each child
+     * Create an empty history.
+     * @param policy the child's restart policy
+     * @param seed the seed for the jitter; should differ between children, so that those
+     * that fail together do not restart together
      */
     public RestartHistory(RestartPolicy policy, long seed) {
         this.policy = policy;
@@ -43,8 +45,11 @@ public final class RestartHistory {
     }
 
     /**
-     * Decides what follows.
-     * @param startedAt when the incarnation began
+     * Decide what happens after an incarnation has ended, and record a restart.
+     * @param reason the reason why the incarnation ended
+     * @param startedAt the time at which the incarnation started
+     * @param now the current time
+     * @return the decision
      */
     public RestartDecision onExit(ExitReason reason, Instant startedAt, Instant now) {
         if (!callsForRestart(reason)) {
@@ -75,8 +80,8 @@ public final class RestartHistory {
     }
 
     /**
-     * {@code min(initial * multiplier^attempt, max)}, made longer or shorter by up to the
-     * share {@code jitter}.
+     * Return {@code min(initial * multiplier^attempt, max)}, varied in either direction
+     * by up to the fraction {@code jitter}.
      */
     Duration delay(int attempt) {
         Backoff backoff = this.policy.backoff();
@@ -85,7 +90,10 @@ public final class RestartHistory {
         return Duration.ofNanos((long) (capped * (1 + backoff.jitter() * spread(attempt))));
     }
 
-    /** A number from -1 to 1 that depends on child and attempt only: SplitMix64. */
+    /**
+     * Return a SplitMix64 value from -1 to 1 that depends only on the seed and the
+     * attempt.
+     */
     private double spread(int attempt) {
         long z = this.seed + attempt * 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -93,7 +101,13 @@ public final class RestartHistory {
         return ((z ^ (z >>> 31)) >> 11) * 0x1.0p-52;
     }
 
-    /** Whether a child has done its work for good, even if it was being told to stop. */
+    /**
+     * Return whether a child has completed permanently, even if it was being asked to
+     * stop at the time.
+     * @param policy the child's restart policy
+     * @param reason the reason why the incarnation ended
+     * @return {@code true} if the child returned and its restart mode is not permanent
+     */
     public static boolean isDone(RestartPolicy policy, ExitReason reason) {
         return reason instanceof ExitReason.Completed && policy.mode() != RestartPolicy.Mode.PERMANENT;
     }

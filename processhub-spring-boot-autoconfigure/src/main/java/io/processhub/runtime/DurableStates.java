@@ -7,27 +7,32 @@ import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to what keeps the states of children when all members end. Shared by all members;
- * an older state never replaces a newer one. Each call blocks its thread.
+ * Storage that preserves the states of children when all members are down. All members
+ * share it, and an older state must never replace a newer one. All methods block the
+ * calling thread.
  */
 public interface DurableStates {
 
     /**
-     * The state of a child, null if there is none.
-     * @throws NotStoredException if it cannot be read
+     * Load the state of a child.
+     * @param key the key of the child
+     * @return the state, or {@code null} if none is stored
+     * @throws NotStoredException if the state cannot be read
      */
     @Nullable StoredState load(ChildKey key);
 
     /**
-     * Writes states, each unless a newer one is there.
-     * @param states with bytes
-     * @throws RuntimeException if that fails; some may have been written then
+     * Save states, skipping each one for which a newer state is stored.
+     * @param states the states to save, each with non-null bytes
+     * @throws RuntimeException if the write fails, in which case some states may have
+     * been saved
      */
     void save(Map<ChildKey, StoredState> states);
 
     /**
-     * Forgets the states of children.
-     * @throws RuntimeException if that fails
+     * Delete the states of children.
+     * @param keys the keys of the children
+     * @throws RuntimeException if the deletion fails
      */
     void forget(Collection<ChildKey> keys);
 

@@ -3,13 +3,18 @@ package io.processhub.runtime;
 import java.io.Serial;
 
 /**
- * The durable store did not take a change, or did not answer: surely nothing was changed.
+ * Thrown when the durable store rejects a change or is unavailable, and it is certain
+ * that nothing was changed.
  */
 public final class NotStoredException extends RuntimeException {
 
     @Serial
     private static final long serialVersionUID = 1L;
 
+    /**
+     * Create an exception.
+     * @param message the detail message
+     */
     public NotStoredException(String message) {
         super(message);
     }

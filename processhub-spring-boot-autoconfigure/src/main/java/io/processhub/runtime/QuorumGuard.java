@@ -1,14 +1,16 @@
 package io.processhub.runtime;
 
 /**
- * Second wall behind the lease: the store refuses writes on nodes that see too few
- * others. Coarser and later than the lease, so it may never be the only one.
+ * Makes the registry map reject writes on nodes that see too few other nodes. This is
+ * defense in depth: it is coarser and reacts later than the lease, so no guarantee may
+ * depend on it alone.
  */
 public interface QuorumGuard {
 
     /**
-     * Says how many nodes must see each other from now on; 0 if any number will do.
-     * Returns at once, from any thread; may come into force a moment later.
+     * Set the number of nodes that must be connected. This method may be called from any
+     * thread and returns immediately. The change may take effect slightly later.
+     * @param members the required number of nodes, or 0 for no minimum
      */
     void require(int members);
 

@@ -8,34 +8,39 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 
 /**
- * Port to what keeps the registry when all members end: what should run, and which epochs
- * may have been granted. Shared by all members; several may use it at the same time, each
- * for other rows unless the network is split: then an older row never replaces a newer
- * one. Each call blocks its thread, for a few seconds at most.
+ * Storage that preserves the registry when all members are down: the children that should
+ * run and the epochs that may have been granted.
+ * <p>
+ * All members share the store and may use it concurrently. They write different records,
+ * except during a network partition, in which an older record must never replace a newer
+ * one. All methods block the calling thread, for a few seconds at most.
  */
 public interface RegistryStore {
 
     /**
-     * The rows of a part of the registry, without claims, as
-     * {@link io.processhub.internal.protocol.StoredRow#recovered} makes them.
-     * @param bucket number of the part
-     * @throws NotStoredException if they cannot be read
+     * Load the records of one bucket of the registry.
+     * @param bucket the number of the bucket
+     * @return the recovered records, which have no claims
+     * @throws NotStoredException if the records cannot be read
      */
     List<ChildRecord> load(int bucket);
 
     /**
-     * Writes and forgets rows of one part of the registry, all or none of them.
-     * @param written rows as they now are
-     * @param forgotten rows as they were
-     * @throws NotStoredException if surely nothing was changed; with any other exception
-     * nobody knows
+     * Atomically write and delete records of one bucket of the registry.
+     * @param bucket the number of the bucket
+     * @param written the new versions of the records to write
+     * @param forgotten the last versions of the records to delete
+     * @throws NotStoredException if it is certain that nothing was changed; after any
+     * other exception, the outcome is unknown
      */
     void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten);
 
     /**
-     * Which of these children were stopped or have completed, and have not been started
-     * since.
-     * @throws NotStoredException if that cannot be read
+     * Return the given children that were stopped or have completed, and have not been
+     * started since.
+     * @param keys the keys of the children to check
+     * @return the keys of the stopped children
+     * @throws NotStoredException if the records cannot be read
      */
     Set<ChildKey> stopped(Collection<ChildKey> keys);
 

@@ -3,20 +3,25 @@ package io.processhub.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of a child's state. Never changed; whoever is given the bytes must not
- * change them either.
+ * The stored form of a child's state. Instances are immutable, and callers must not
+ * modify the bytes.
  *
- * @param startId number of the call that started the child
- * @param epoch greatest epoch that has opened or written it: smaller ones are refused
- * @param version counts what was written; grows under each epoch
- * @param bytes the state as it was serialised, null if there is none yet
+ * @param startId the ID of the request that started the child
+ * @param epoch the highest epoch that has opened or written the state; access with a
+ * lower epoch is rejected
+ * @param version the write counter, which increases within each epoch
+ * @param bytes the serialized state, or {@code null} if none has been written yet
  */
 public record StoredState(long startId, long epoch, long version, byte @Nullable [] bytes) {
 
     /**
-     * As it stands after a claim has opened it; the same instance if it is refused, or
-     * was opened under this epoch before.
-     * @param current null if nothing is kept
+     * Return the stored state after a claim has opened it. The bytes of a child that was
+     * started by a different request are discarded.
+     * @param current the stored state, or {@code null} if there is none
+     * @param startId the ID of the request that started the child
+     * @param epoch the epoch of the claim
+     * @return the state with the claim's epoch, or {@code current} itself if it already
+     * has the same or a higher epoch
      */
     public static StoredState opened(@Nullable StoredState current, long startId, long epoch) {
         if (current == null) {
@@ -30,14 +35,20 @@ public record StoredState(long startId, long epoch, long version, byte @Nullable
     }
 
     /**
-     * As it stands after this one was to be written; the other one if that is refused.
-     * @param current null if nothing is kept
+     * Return the stored state after an attempt to write this one.
+     * @param current the stored state, or {@code null} if there is none
+     * @return this state if the write is accepted, otherwise {@code current}
      */
     public StoredState over(@Nullable StoredState current) {
         return (current == null || isNewerThan(current)) ? this : current;
     }
 
-    /** Whether this state replaces another one: by epoch, then version. */
+    /**
+     * Return whether this state supersedes another one.
+     * @param other the state to compare with
+     * @return {@code true} if this state has a higher epoch, or the same epoch and start
+     * ID and a higher version
+     */
     public boolean isNewerThan(StoredState other) {
         return (this.epoch != other.epoch) ? this.epoch > other.epoch
                 : this.startId == other.startId && this.version > other.version;

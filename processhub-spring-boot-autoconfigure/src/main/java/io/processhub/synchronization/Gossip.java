@@ -9,37 +9,44 @@ import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
 
 /**
- * Changes spread like an epidemic: each member passes on what is new to it to a few
- * others, chosen anew in each round. All know it after O(log n) rounds; no member sends
- * more than O(log n) copies of it, however many members there are.
- *
+ * {@link SynchronizationStrategy} that spreads registry changes by gossip. In each round,
+ * a member forwards new changes to a few randomly selected members. A change reaches all
+ * members after O(log n) rounds, and no member sends more than O(log n) copies of it.
  * <p>
- * Danger: a lookup may be answered from what was true some rounds ago; and one change in
- * some hundred misses a member, which hears of it at a comparison.
+ * <strong>Warning:</strong> a lookup may return data that is several rounds old. About
+ * one change in a few hundred misses a member, which then receives it at the next
+ * comparison of views.
  *
- * @param recipients members to which a change goes in each round; 1 or more
- * @param restrictedInit whether a joining member is not given a full copy at first
- * @param interval time between two rounds; more than 0
- * @param syncInterval time between two comparisons; more than 0
+ * @param recipients the number of members to which a change is sent in each round, 1 or
+ * more
+ * @param restrictedInit whether a joining member starts without a full copy of the
+ * registry
+ * @param interval the time between two rounds
+ * @param syncInterval the time between two comparisons of views
  */
 public record Gossip(int recipients, boolean restrictedInit, Duration interval,
         Duration syncInterval) implements SynchronizationStrategy {
 
-    /** Members to which a change goes in each round, unless set. */
+    /** The default {@link #recipients()}. */
     public static final int DEFAULT_RECIPIENTS = 3;
 
-    /** Time between two rounds, unless set. */
+    /** The default {@link #interval()}. */
     public static final Duration DEFAULT_INTERVAL = Duration.ofMillis(100);
 
-    /** Time between two comparisons, unless set. */
+    /** The default {@link #syncInterval()}. */
     public static final Duration DEFAULT_SYNC_INTERVAL = PubSub.DEFAULT_SYNC_INTERVAL;
 
     /**
-     * Copies that each member sends beyond the logarithm of the number of members: a
-     * change then misses somebody with a chance of about e to the power of minus this.
+     * The number of copies that each member sends in addition to ln n. A change then
+     * misses some member with a probability of about {@code exp(-MARGIN)}.
      */
     private static final double MARGIN = 5;
 
+    /**
+     * Create a strategy with the given settings.
+     * @throws IllegalArgumentException if {@code recipients} is less than 1, or an
+     * interval is not positive or exceeds 365 days
+     */
     public Gossip {
         if (recipients < 1) {
             throw new IllegalArgumentException("recipients: " + recipients + " (expected: 1 or more)");
@@ -48,11 +55,12 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
         PubSub.requirePositive("sync-interval", syncInterval);
     }
 
+    /** Create a strategy with the default settings. */
     public Gossip() {
         this(DEFAULT_RECIPIENTS, false, DEFAULT_INTERVAL, DEFAULT_SYNC_INTERVAL);
     }
 
-    /** So many different members, each with the same chance: Floyd's algorithm. */
+    /** Select distinct recipients with equal probability, using Floyd's algorithm. */
     @Override
     public List<Member> recipients(List<Member> others, long seed) {
         if (others.size() <= this.recipients) {
@@ -75,8 +83,8 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
     }
 
     /**
-     * None where the first {@link #recipients} are all others; otherwise so many that
-     * each member sends ln n + 5 copies.
+     * Return enough rounds for each member to send ln n + 5 copies, or 0 if the first
+     * send already reaches all other members.
      */
     @Override
     public int rounds(int members) {

@@ -7,15 +7,21 @@ import io.processhub.Member;
 import io.processhub.SynchronizationStrategy;
 
 /**
- * Each change goes to all members at once.
+ * {@link SynchronizationStrategy} that sends each registry change directly to all
+ * members. This is the default strategy.
  *
- * @param syncInterval time between two comparisons; more than 0
+ * @param syncInterval the time between two comparisons of views
  */
 public record PubSub(Duration syncInterval) implements SynchronizationStrategy {
 
-    /** Time between two comparisons, unless set. */
+    /** The default {@link #syncInterval()}. */
     public static final Duration DEFAULT_SYNC_INTERVAL = Duration.ofSeconds(15);
 
+    /**
+     * Create a strategy with the given interval.
+     * @throws IllegalArgumentException if the interval is not positive or exceeds 365
+     * days
+     */
     public PubSub {
         requirePositive("sync-interval", syncInterval);
     }
@@ -26,6 +32,7 @@ public record PubSub(Duration syncInterval) implements SynchronizationStrategy {
         }
     }
 
+    /** Create a strategy with the default interval. */
     public PubSub() {
         this(DEFAULT_SYNC_INTERVAL);
     }

@@ -1,4 +1,7 @@
-/** How changes of the registry reach the views of the other members. */
+/**
+ * Built-in synchronization strategies, which propagate registry changes to the views of
+ * the other members.
+ */
 @NullMarked
 package io.processhub.synchronization;
 

@@ -9,10 +9,10 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Lets the hub of each Spring test context meet nobody, neither the application that runs
- * on the same machine nor another cached context, unless the test says whom to meet.
- * Found by Spring through {@code META-INF/spring.factories}. All are equal, so that equal
- * tests share a context.
+ * Isolates the hub of each Spring test context, so that it joins neither an application
+ * on the same machine nor another cached context, unless the test configures a cluster.
+ * Registered in {@code META-INF/spring.factories}. All instances are equal, so that tests
+ * with the same configuration share a context.
  */
 record AloneByDefault() implements ContextCustomizerFactory, ContextCustomizer {
 
@@ -22,7 +22,10 @@ record AloneByDefault() implements ContextCustomizerFactory, ContextCustomizer {
         return this;
     }
 
-    /** What the test says itself is complete only when the context begins to refresh. */
+    /**
+     * Defer the work to a post-processor, because the test's own properties are complete
+     * only when the context starts to refresh.
+     */
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         context.addBeanFactoryPostProcessor(new AloneSettings(context.getEnvironment()));

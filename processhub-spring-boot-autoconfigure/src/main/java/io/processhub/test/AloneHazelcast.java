@@ -10,8 +10,8 @@ import org.springframework.boot.hazelcast.autoconfigure.HazelcastConfigCustomize
 import org.springframework.util.ClassUtils;
 
 /**
- * Lets the Hazelcast member that an application configures itself meet nobody, as long as
- * its hub uses it. What an application starts by its own code is out of reach.
+ * Isolates a Hazelcast member that the application configures itself and that its hub
+ * uses. Instances that the application starts programmatically are not affected.
  */
 final class AloneHazelcast implements BeanPostProcessor {
 
@@ -30,7 +30,7 @@ final class AloneHazelcast implements BeanPostProcessor {
         }
     }
 
-    /** For configurations that are beans. */
+    /** Isolate a Hazelcast configuration that is declared as a bean. */
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof Config config) {
@@ -42,10 +42,10 @@ final class AloneHazelcast implements BeanPostProcessor {
     private void isolate(Config config) {
         config.setClusterName(this.clusterName);
         if (config.getInstanceName() != null) {
-            // an instance of this name may belong to another cached context
+            // Another cached context may already have an instance with this name.
             config.setInstanceName(config.getInstanceName() + "-" + this.clusterName);
         }
-        // others look for each other on the usual one
+        // Avoid the default port, which other members probe.
         int port = FreePorts.first(1);
         config.getNetworkConfig().setPort(port).setPortAutoIncrement(true).setJoin(nobody());
         config.getAdvancedNetworkConfig().setJoin(nobody());
@@ -63,7 +63,10 @@ final class AloneHazelcast implements BeanPostProcessor {
         return join;
     }
 
-    /** For configurations that Boot reads from a file, if its module is there. */
+    /**
+     * Isolates a configuration that Spring Boot reads from a file. A separate class
+     * because Boot's Hazelcast module is optional.
+     */
     private static final class OfFile {
 
         static void addTo(ConfigurableListableBeanFactory beans, AloneHazelcast alone) {

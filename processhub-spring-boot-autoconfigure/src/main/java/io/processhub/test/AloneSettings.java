@@ -24,14 +24,15 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Settings of a hub that meets nobody. They win over the files and environment variables
- * of the application, and give way to what the test sets itself and to system properties.
+ * Adds the properties that isolate a hub in a test. They override the application's
+ * configuration files and environment variables, but not the test's own properties or
+ * system properties.
  */
 final class AloneSettings implements BeanDefinitionRegistryPostProcessor {
 
     private static final String NAME = "processhub-alone";
 
-    /** More members than one would be waited for in vain. */
+    /** Matches the quorum sizes, which must be 1 because no other member will join. */
     private static final Pattern SIZE = Pattern.compile("processhub\\.(hubs\\.[^.]+\\.)?partition-tolerance\\."
             + "(static-quorum\\.quorum-size|majority-quorum\\.initial-cluster-size)");
 
@@ -41,7 +42,7 @@ final class AloneSettings implements BeanDefinitionRegistryPostProcessor {
         this.environment = environment;
     }
 
-    /** Before any condition or bean asks for a setting. */
+    /** Add the properties before any condition or bean reads them. */
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         MutablePropertySources sources = this.environment.getPropertySources();
@@ -66,7 +67,7 @@ final class AloneSettings implements BeanDefinitionRegistryPostProcessor {
         }
     }
 
-    /** Whether the test names a cluster, or says how to find one. */
+    /** Return whether the test specifies a cluster name or a way to discover members. */
     private boolean isToMeetOthers(MutablePropertySources sources) {
         List<PropertySource<?>> own = sources.stream().limit(ownCount(sources)).toList();
         Binder binder = new Binder(ConfigurationPropertySources.from(own),

@@ -24,10 +24,13 @@ import tools.jackson.databind.JacksonModule;
 import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * One child without Spring and without a cluster. It runs and is called as it is in a
- * hub; arguments, states and messages travel as JSON. What it sleeps by
- * {@link ChildContext#sleep} takes no time: that passes by {@link #timePasses} only. What
- * does not happen within half a minute fails the test.
+ * Runs a single child in a test, without Spring and without a cluster. The child runs and
+ * receives calls as it does in a hub, and its arguments, states and messages are
+ * serialized as JSON.
+ * <p>
+ * {@link ChildContext#sleep} uses a simulated clock that only {@link #timePasses}
+ * advances. The test fails if the child does not sleep or end within 30 seconds of real
+ * time in that method, or if any other wait exceeds one minute.
  */
 public final class ChildTestKit implements AutoCloseable {
 
@@ -60,40 +63,71 @@ public final class ChildTestKit implements AutoCloseable {
         this.spec = ChildSpec.of("test", "test", args);
     }
 
-    /** A child with arguments; it is built by the test, with whatever it calls. */
+    /**
+     * Create a kit for a child that the test has instantiated.
+     * @param <A> the type of the arguments
+     * @param child the child to run
+     * @param args the child's arguments
+     * @return a kit that has not been started
+     */
     public static <A> ChildTestKit of(ChildProcess<A> child, A args) {
         return new ChildTestKit((context) -> child, args);
     }
 
     /**
-     * A child whose constructor takes its context; it is built when it starts.
-     * @param constructor for example
-     * {@code (context) -> new PriceFeed(context, exchange)}
+     * Create a kit for a child whose constructor takes its context. The child is
+     * instantiated by {@link #start()}.
+     * @param <A> the type of the arguments
+     * @param constructor creates the child, for example {@code (context) -> new
+     * PriceFeed(context, exchange)}
+     * @param args the child's arguments
+     * @return a kit that has not been started
      */
     @SuppressWarnings("unchecked")
     public static <A> ChildTestKit building(Function<ChildContext<A>, ChildProcess<A>> constructor, A args) {
         return new ChildTestKit((context) -> constructor.apply((ChildContext<A>) context), args);
     }
 
-    /** A child that takes no arguments. */
+    /**
+     * Create a kit for a child that takes no arguments.
+     * @param child the child to run
+     * @return a kit that has not been started
+     */
     public static ChildTestKit of(ChildProcess<Void> child) {
         return new ChildTestKit((context) -> child, null);
     }
 
-    /** It begins with this state, as after a crash or a move. */
+    /**
+     * Set the state from which the child resumes, as it would after a crash or a move.
+     * @param state the initial state
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
     public ChildTestKit state(Object state) {
         requireNew();
         this.state = state;
         return this;
     }
 
-    /** It begins in this role; active unless set. */
+    /**
+     * Set the child's initial role. The default is {@link Role#ACTIVE}.
+     * @param role the initial role
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
     public ChildTestKit role(Role role) {
         requireNew();
         this.role = role;
         return this;
     }
 
+    /**
+     * Add a metadata entry to the child's spec.
+     * @param name the name of the entry
+     * @param value the value of the entry
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
     public ChildTestKit metadata(String name, String value) {
         requireNew();
         this.spec = this.spec.metadata(name, value);
@@ -101,8 +135,11 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Modules by which the application says how its values travel: its beans of this type
-     * with the qualifier {@code processhub}.
+     * Set the Jackson modules that serialize the child's values. In an application, these
+     * are the module beans with the qualifier {@code processhub}.
+     * @param modules the modules to register
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
      */
     public ChildTestKit modules(JacksonModule... modules) {
         requireNew();
@@ -113,11 +150,15 @@ public final class ChildTestKit implements AutoCloseable {
     private void requireNew() {
         if (this.running != null) {
             throw new IllegalStateException(
-                    "the child has been started already (expected: once, with all it begins with)");
+                    "the child has already been started (expected: all settings first, then one call to start())");
         }
     }
 
-    /** Lets it run on a thread of its own; returns at once. */
+    /**
+     * Start the child on its own thread and return immediately.
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
     public ChildTestKit start() {
         requireNew();
         EarlyContext early = new EarlyContext(this.spec, this.args);
@@ -133,7 +174,8 @@ public final class ChildTestKit implements AutoCloseable {
         StandaloneChildRunner started = new StandaloneChildRunner(this.spec, (ChildProcess<?>) proxy.getProxy(),
                 child.getClass(), this.role, this.state, this.modules);
         this.running = started;
-        // not when run returns: a stop before the reason is known would hide a failure
+        // Wait for the exit reason, not only for run() to return: a stop before the
+        // reason is recorded would hide a failure.
         started.end().thenRun(this.time::end);
         started.start();
         return this;
@@ -157,15 +199,19 @@ public final class ChildTestKit implements AutoCloseable {
     private StandaloneChildRunner running() {
         StandaloneChildRunner started = this.running;
         if (started == null) {
-            throw new IllegalStateException("the child has not been started (expected: start() before)");
+            throw new IllegalStateException("the child has not been started (expected: a call to start() first)");
         }
         return started;
     }
 
     /**
-     * Lets time pass for the child. Waits until it sleeps, wakes it each time it is due,
-     * and returns when it sleeps again, or has ended. With {@link Duration#ZERO} that is
-     * all.
+     * Advance the simulated clock. This method waits until the child sleeps, wakes it
+     * each time a sleep is due, and returns when the child sleeps again or has ended.
+     * Pass {@link Duration#ZERO} to only wait until the child sleeps or ends.
+     * @param duration the time to advance the clock by
+     * @throws IllegalArgumentException if the duration is negative
+     * @throws IllegalStateException if the child has not been started
+     * @throws AssertionError if the child neither sleeps nor ends within 30 seconds
      */
     public void timePasses(Duration duration) {
         if (duration.isNegative()) {
@@ -181,49 +227,69 @@ public final class ChildTestKit implements AutoCloseable {
             }
         }, Thread::startVirtualThread));
         if (!resting) {
-            throw new AssertionError("the child neither sleeps nor ends:\n" + started.stack());
+            throw new AssertionError("timed out waiting for the child to sleep or end:\n" + started.stack());
         }
     }
 
     /**
-     * The states that it has kept: all checkpoints, and what it has handed over in a
-     * move.
+     * Return the child's checkpoints and the state that it handed over in a move.
+     * @return the states, oldest first
      */
     public List<Object> states() {
         return List.copyOf(this.states);
     }
 
-    /** Asks it, and waits for the reply. */
+    /**
+     * Send a message to the child and wait for the reply.
+     * @param <R> the type of the reply
+     * @param message the message to send
+     * @param reply the class of the reply
+     * @return the reply
+     * @throws IllegalStateException if the child has not been started
+     */
     public <R> R ask(Object message, Class<R> reply) {
         return await(running().ask(message, reply, ProcessHubOperations.DEFAULT_CALL_TIMEOUT));
     }
 
-    /** The child as an interface that its class implements. */
+    /**
+     * Return a client that calls the child through an interface.
+     * @param <T> the type of the interface
+     * @param api an interface that the child's class implements
+     * @return the client
+     * @throws IllegalStateException if the child has not been started
+     */
     public <T> T client(Class<T> api) {
         return running().client(api);
     }
 
-    /** Gives it another role; returns when it has it. */
+    /**
+     * Change the child's role and wait until the change has taken effect.
+     * @param role the new role
+     * @throws IllegalStateException if the child has not been started
+     */
     public void changeRole(Role role) {
         await(running().follow(role));
     }
 
     /**
-     * Takes the right to act away, as from a member that was paused for too long: the
-     * child is not told, and has to find out by {@link ChildContext#isActive}.
+     * Expire the lease, as if the member had been paused for too long. The child is not
+     * notified and must detect this through {@link ChildContext#isActive}.
+     * @throws IllegalStateException if the child has not been started
      */
     public void loseLease() {
         running().loseLease();
     }
 
     /**
-     * Moves it away: it has to return, and to hand over its state.
-     * @throws AssertionError if it does not move, with the reason
+     * Simulate a move to another member, in which the child must return and hand over its
+     * state.
+     * @throws IllegalStateException if the child has not been started
+     * @throws AssertionError if the child does not move; the message contains the reason
      */
     public void move() {
         String refused = await(running().move());
         if (refused != null) {
-            throw new AssertionError("the child does not move: " + refused);
+            throw new AssertionError("the child did not move: " + refused);
         }
         Object handedOver = running().state();
         if (handedOver != null) {
@@ -231,13 +297,23 @@ public final class ChildTestKit implements AutoCloseable {
         }
     }
 
-    /** Tells it to stop, as a hub does by an interrupt, and waits for its end. */
+    /**
+     * Interrupt the child, as a hub does to stop it, and wait until it has ended.
+     * @return the reason why the child ended
+     * @throws IllegalStateException if the child has not been started
+     * @throws AssertionError if the child does not end in time
+     */
     public ExitReason stop() {
         running().stop();
         return awaitEnd();
     }
 
-    /** Waits for its end; answers why it has ended. */
+    /**
+     * Wait until the child has ended.
+     * @return the reason why the child ended
+     * @throws IllegalStateException if the child has not been started
+     * @throws AssertionError if the child does not end in time
+     */
     public ExitReason awaitEnd() {
         this.endAsked = true;
         return await(running().end());
@@ -248,7 +324,7 @@ public final class ChildTestKit implements AutoCloseable {
             return answer.get(PATIENCE.multipliedBy(2).toNanos(), TimeUnit.NANOSECONDS);
         }
         catch (TimeoutException ex) {
-            throw new AssertionError("the child does not end or answer:\n" + running().stack(), ex);
+            throw new AssertionError("timed out waiting for the child to end or respond:\n" + running().stack(), ex);
         }
         catch (ExecutionException ex) {
             throw (ex.getCause() instanceof RuntimeException failure) ? failure : new IllegalStateException(ex);
@@ -260,14 +336,15 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Stops it if it runs.
-     * @throws AssertionError if it has failed, and the test has not asked how it ended
+     * Stop the child if it is running.
+     * @throws AssertionError if the child has failed and the test has called neither
+     * {@link #stop()} nor {@link #awaitEnd()}
      */
     @Override
     public void close() {
         boolean asked = this.endAsked;
         if (this.running != null && stop() instanceof ExitReason.Failed failed && !asked) {
-            throw new AssertionError("the child has failed: " + failed.error() + " (if it should, say so by awaitEnd)");
+            throw new AssertionError("the child has failed: " + failed.error() + " (call awaitEnd() if the failure is expected)");
         }
     }
 

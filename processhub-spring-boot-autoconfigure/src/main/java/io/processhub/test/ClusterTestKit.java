@@ -27,13 +27,18 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * A cluster in one JVM: the application on up to five members, which can be killed, leave
- * and be cut off from each other. Nobody else joins. What is awaited comes true within a
- * minute, or the test fails. Not for several threads.
+ * Runs an application as a cluster of up to five members in one JVM. A test can kill
+ * members, shut them down and partition the network between them. No outside member joins
+ * the cluster.
+ * <p>
+ * A method that waits for a condition fails the test if the condition is not met within
+ * one minute. This class is not thread-safe.
  */
 public final class ClusterTestKit implements AutoCloseable {
 
-    /** More take longer than they tell. */
+    /**
+     * The maximum number of members. Larger clusters slow tests down for little benefit.
+     */
     private static final int MOST = 5;
 
     private static final int PORTS = 10;
@@ -59,8 +64,10 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * A cluster without members.
-     * @param sources the application's class, and perhaps configuration of the test
+     * Create a cluster that has no members yet.
+     * @param sources the application class, followed by any test configuration classes
+     * @return the cluster
+     * @throws IllegalArgumentException if no source is given
      */
     public static ClusterTestKit of(Class<?>... sources) {
         if (sources.length == 0) {
@@ -70,8 +77,9 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * Sets properties of the members that start from now on.
-     * @param properties each as {@code name=value}
+     * Set properties for the members that start after this call.
+     * @param properties the properties, each as {@code name=value}
+     * @return this cluster
      */
     public ClusterTestKit properties(String... properties) {
         this.properties.putAll(parse(properties));
@@ -85,11 +93,13 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * Starts so many members, and waits until all see each other, and have the votes that
-     * a quorum strategy gives them. If one of them fails, all members end: a test that
-     * begins with this has nothing to close yet.
-     * @throws IllegalArgumentException if there would be more than five, or the number is
-     * negative
+     * Start members and wait until all of them see each other and, under a quorum
+     * strategy, the expected members have become voters. If a member fails to start, all
+     * members are closed, so a test that begins with this call has nothing to clean up.
+     * @param members the number of members to start
+     * @return this cluster
+     * @throws IllegalArgumentException if the number is negative, or the cluster would
+     * have more than five members
      */
     public ClusterTestKit start(int members) {
         if (members < 0) {
@@ -110,9 +120,10 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * Starts one more member, and waits as {@link #start} does.
-     * @param properties of this member only, each as {@code name=value}
-     * @throws IllegalArgumentException if there would be more than five
+     * Start one more member and wait as {@link #start} does.
+     * @param properties properties for this member only, each as {@code name=value}
+     * @return the new member
+     * @throws IllegalArgumentException if the cluster would have more than five members
      */
     public TestMember join(String... properties) {
         TestMember member = add(properties);
@@ -135,7 +146,7 @@ public final class ClusterTestKit implements AutoCloseable {
         TestMember member = member(context, network);
         this.members.add(member);
         awaitTogether();
-        await("a member that takes children").until(
+        await("all members accept children").until(
                 () -> this.members.stream().allMatch((other) -> other.hub().members().stream().allMatch(Member::isUp)));
         return member;
     }
@@ -160,13 +171,14 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private void prepare(ConfigurableApplicationContext context, CuttableNetwork network) {
-        // a member that the application configures itself is refused once it has started
+        // Isolate a Hazelcast member that the application configures itself, because the
+        // kit can reject it only after it has started.
         String cluster = context.getEnvironment().getRequiredProperty("processhub.cluster.name");
         context.addBeanFactoryPostProcessor((beans) -> AloneHazelcast.addTo(beans, cluster));
         context.getBeanFactory().registerSingleton("processHubCuttableNetwork", network);
         context.addBeanFactoryPostProcessor((beans) -> TestRows.isolateArbiter(beans, this.id, () -> this.closing));
         if (context.getEnvironment().containsProperty(MANAGEMENT_PORT)) {
-            // the members share this machine
+            // Use a random port, because all members share this machine.
             context.getEnvironment()
                 .getPropertySources()
                 .addFirst(new MapPropertySource("processhub-member", Map.of(MANAGEMENT_PORT, "0")));
@@ -177,27 +189,36 @@ public final class ClusterTestKit implements AutoCloseable {
         return this.members.stream().map((member) -> member.network().address()).toList();
     }
 
-    /** Those that run, eldest first. */
+    /**
+     * Return the running members.
+     * @return the members, oldest first
+     */
     public List<TestMember> members() {
         return List.copyOf(this.members);
     }
 
-    /** The hub of the eldest member. */
+    /**
+     * Return the hub of the oldest member.
+     * @return the hub
+     * @throws IllegalStateException if the cluster has no members
+     */
     public ProcessHubTemplate hub() {
         if (this.members.isEmpty()) {
-            throw new IllegalStateException("the cluster has no members (expected: start or join before)");
+            throw new IllegalStateException("the cluster has no members (expected: a call to start() or join() first)");
         }
         return this.members.getFirst().hub();
     }
 
     /**
-     * Ends a member as a crash does: it tells nobody. What the cluster keeps has its
-     * backups before.
+     * Simulate a crash by terminating a member without notifying the others. This method
+     * first waits until the cluster's data has been backed up.
+     * @param member the member to kill
+     * @throws IllegalArgumentException if the member is not running in this cluster
      */
     public void kill(TestMember member) {
         requireRunning(member);
         HazelcastInstance hazelcast = member.network().member();
-        await("backups").until(() -> HazelcastBackups.areComplete(hazelcast));
+        await("Hazelcast backups are complete").until(() -> HazelcastBackups.areComplete(hazelcast));
         this.members.remove(member);
         end(List.of(member));
     }
@@ -205,7 +226,7 @@ public final class ClusterTestKit implements AutoCloseable {
     private void requireRunning(TestMember member) {
         if (!this.members.contains(member)) {
             throw new IllegalArgumentException(
-                    "member: " + member + " (expected: one that runs in this cluster: " + this.members + ")");
+                    "member: " + member + " (expected: a running member of this cluster: " + this.members + ")");
         }
     }
 
@@ -214,7 +235,11 @@ public final class ClusterTestKit implements AutoCloseable {
         members.parallelStream().forEach((member) -> member.context().close());
     }
 
-    /** Ends a member in order: it hands its children over before. */
+    /**
+     * Shut a member down gracefully, so that it hands over its children first.
+     * @param member the member to shut down
+     * @throws IllegalArgumentException if the member is not running in this cluster
+     */
     public void leave(TestMember member) {
         requireRunning(member);
         this.members.remove(member);
@@ -222,10 +247,12 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * Cuts the network between these members and the others; returns when neither side
-     * sees the other. A side without a quorum stops its children within a lease after
-     * that.
-     * @throws IllegalArgumentException if one of the two sides has no member
+     * Partition the network between the given members and the rest, and wait until
+     * neither side sees the other. A side without quorum stops its children within one
+     * lease after that.
+     * @param side the members on one side of the partition
+     * @throws IllegalArgumentException if either side would be empty, or a member is not
+     * running in this cluster
      */
     public void split(TestMember... side) {
         List<TestMember> one = List.of(side);
@@ -244,7 +271,7 @@ public final class ClusterTestKit implements AutoCloseable {
         return members.stream().map((member) -> member.network().port()).collect(Collectors.toSet());
     }
 
-    /** Mends the network, and waits as {@link #start} does. */
+    /** Restore the network and wait as {@link #start} does. */
     public void heal() {
         this.members.forEach((member) -> member.network().mend());
         awaitTogether();
@@ -256,20 +283,23 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private static void awaitMembers(List<TestMember> some) {
-        await("members that see each other")
+        await("members see each other")
             .until(() -> some.stream().allMatch((member) -> member.hub().members().size() == some.size()));
     }
 
     /**
-     * Newcomers vote a moment later: until then the loss of another one may cost the
-     * quorum.
+     * Wait until new members have become voters, which happens shortly after they join.
+     * Until then, losing another member may cost the quorum.
      */
     private void awaitVotes() {
-        await("members that vote").until(() -> this.members.stream()
+        await("members have become voters").until(() -> this.members.stream()
             .allMatch((member) -> member.hub().quorum().visible() >= voters(member.partitionTolerance())));
     }
 
-    /** How many of the members are to vote, 0 if none are or they are too few. */
+    /**
+     * Return the expected number of voters, or 0 if the strategy needs no quorum or there
+     * are too few members for one.
+     */
     private int voters(PartitionToleranceStrategy strategy) {
         int voters = this.members.size();
         if (strategy.quorum(voters) == 0 || strategy.quorum(voters) > voters) {
@@ -281,27 +311,44 @@ public final class ClusterTestKit implements AutoCloseable {
         return voters;
     }
 
-    /** The members that run a child: none, one, or one on each side of a split. */
+    /**
+     * Return the members that run the active replica of a child. This is normally at most
+     * one member, or one on each side of a partition.
+     * @param id the ID of the child
+     * @return the members, empty if the child is not running
+     */
     public List<TestMember> running(String id) {
         return this.members.stream().filter((member) -> member.runs(id)).toList();
     }
 
-    /** Waits until exactly one member runs a child; answers which. */
+    /**
+     * Wait until exactly one member runs a child.
+     * @param id the ID of the child
+     * @return the member that runs the child
+     */
     public TestMember awaitRunning(String id) {
-        return await("child '" + id + "' running once").until(() -> running(id), (found) -> found.size() == 1)
+        return await("child '" + id + "' runs on exactly one member").until(() -> running(id), (found) -> found.size() == 1)
             .getFirst();
     }
 
-    /** Waits until exactly one member runs a child, and another one than before. */
+    /**
+     * Wait until exactly one member runs a child and that member is not the given one.
+     * @param id the ID of the child
+     * @param before the member that previously ran the child
+     * @return the member that now runs the child
+     */
     public TestMember awaitRunningElsewhere(String id, TestMember before) {
-        return await("child '" + id + "' running elsewhere than on " + before)
+        return await("child '" + id + "' runs on exactly one member other than " + before)
             .until(() -> running(id), (found) -> found.size() == 1 && !found.contains(before))
             .getFirst();
     }
 
-    /** Waits until each child runs on exactly one member; answers which, by its name. */
+    /**
+     * Wait until every child runs on exactly one member.
+     * @return the member that runs each child, by child ID
+     */
     public Map<String, TestMember> awaitAllRunning() {
-        return await("all children running once")
+        return await("every child runs on exactly one member")
             .until(this::allRunning, (found) -> found.values().stream().allMatch((on) -> on.size() == 1))
             .entrySet()
             .stream()
@@ -320,14 +367,14 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private static ConditionFactory await(String what) {
-        // threads of a member that was killed may fail
+        // Threads of a killed member may throw exceptions, which must not fail the test.
         return Awaitility.await(what)
             .dontCatchUncaughtExceptions()
             .atMost(Duration.ofMinutes(1))
             .pollInterval(Duration.ofMillis(20));
     }
 
-    /** Ends all members, without waiting for anything to be handed over. */
+    /** Terminate all members without handing over their children. */
     @Override
     public void close() {
         this.closing = true;

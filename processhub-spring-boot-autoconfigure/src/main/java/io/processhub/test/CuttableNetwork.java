@@ -28,8 +28,9 @@ import io.processhub.internal.hazelcast.MemberContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one Hazelcast member to others on this machine, over real sockets.
- * Those to a port that is cut are closed, and no new ones are made.
+ * Controls the socket connections from one Hazelcast member to the others on this
+ * machine. When a port is cut off, existing connections to it are closed and new ones are
+ * rejected.
  */
 final class CuttableNetwork
         implements HazelcastMember.Starter, MemberSocketInterceptor, ConnectionListener<ServerConnection> {
@@ -40,12 +41,13 @@ final class CuttableNetwork
 
     private volatile @Nullable HazelcastInstance member;
 
-    /** Others ask for it also while this member ends. */
+    /** Cached because other members read the port even while this member shuts down. */
     private volatile int port;
 
     /**
-     * Network of a member that has not started.
-     * @param others addresses of those that run; asked whenever somebody is looked for
+     * Create the network for a member that has not started yet.
+     * @param others supplies the addresses of the running members for each discovery
+     * attempt
      */
     CuttableNetwork(Supplier<List<String>> others) {
         this.others = others;
@@ -53,14 +55,15 @@ final class CuttableNetwork
 
     @Override
     public HazelcastInstance start(Config config) {
-        // members come and go often, and each time all partitions are moved or looked at
+        // Use few partitions, because every membership change migrates or checks all of
+        // them.
         config.setProperty("hazelcast.partition.count", "31")
             .setProperty("hazelcast.merge.first.run.delay.seconds", "1")
             .setProperty("hazelcast.merge.next.run.delay.seconds", "1")
-            // who is gone is known by its connections; a pause of the JVM is one of all
-            // members
+            // Closed connections reveal lost members, and a JVM pause affects all members
+            // alike, so heartbeats need not time out.
             .setProperty("hazelcast.max.no.heartbeat.seconds", "60")
-            // those who have gone are not waited for
+            // Do not wait for members that have left.
             .setProperty("hazelcast.tcp.join.previously.joined.member.address.retention.seconds", "0");
         JoinConfig join = new JoinConfig().setTcpIpConfig(new Others().setEnabled(true));
         join.getAutoDetectionConfig().setEnabled(false);
@@ -83,14 +86,14 @@ final class CuttableNetwork
     }
 
     /**
-     * The member.
-     * @throws IllegalStateException if the application has started one itself
+     * Return the Hazelcast member.
+     * @throws IllegalStateException if the application has started its own instance
      */
     HazelcastInstance member() {
         HazelcastInstance started = this.member;
         if (started == null) {
-            throw new IllegalStateException("The application brings its own Hazelcast instance (expected: none, so"
-                    + " that its members can be killed and cut off).");
+            throw new IllegalStateException("The application provides its own Hazelcast instance (expected: none, so"
+            + " that the test kit can kill and disconnect members).");
         }
         return started;
     }
@@ -122,7 +125,7 @@ final class CuttableNetwork
 
     @Override
     public void onAccept(Socket socket) {
-        // whoever connects is asked
+        // The connecting side performs the check.
     }
 
     @Override
@@ -132,7 +135,10 @@ final class CuttableNetwork
         }
     }
 
-    /** Also one that was on its way when the network was cut. */
+    /**
+     * Close a connection to a port that is cut off, including one that was being
+     * established when the network was cut.
+     */
     @Override
     public void connectionAdded(ServerConnection connection) {
         if (connection.getRemoteAddress() != null && this.cut.contains(connection.getRemoteAddress().getPort())) {
@@ -153,7 +159,10 @@ final class CuttableNetwork
 
     }
 
-    /** Hazelcast Community knows interceptors, and leaves it to others to bring one. */
+    /**
+     * Installs the socket interceptor. Hazelcast Community Edition calls interceptors but
+     * does not load them from the configuration.
+     */
     private final class Context extends MemberContext {
 
         Context(Config config) {

@@ -10,14 +10,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of loopback for members that a test starts. Tests that run at the same time, in
- * other JVMs too, get others.
+ * Allocates loopback ports for the members that a test starts. Concurrent tests receive
+ * different ports, even in other JVMs.
  */
 public final class FreePorts {
 
     /**
-     * Below the ports that systems give to outgoing connections: a member that looks for
-     * others there could be connected to itself.
+     * Below the ephemeral port range, in which a member that probes for others could
+     * connect to itself.
      */
     private static final int FIRST = 10_000;
 
@@ -26,8 +26,9 @@ public final class FreePorts {
     private static final int BLOCK = 32;
 
     /**
-     * The first port of each block that was given away is bound, though nobody listens
-     * there, until this JVM ends: the members need the others later only.
+     * Sockets that reserve the allocated blocks until this JVM exits. Each is bound to
+     * the first port of a block without listening, because members bind the other ports
+     * only later.
      */
     private static final Queue<Socket> TAKEN = new ConcurrentLinkedQueue<>();
 
@@ -35,8 +36,11 @@ public final class FreePorts {
     }
 
     /**
-     * The first of several that follow each other.
-     * @param count at most 31
+     * Reserve a range of consecutive free ports.
+     * @param count the number of ports, 1 to 31
+     * @return the first port of the range
+     * @throws IllegalArgumentException if the count is out of range
+     * @throws IllegalStateException if no free range is found
      */
     public static int first(int count) {
         if (count < 1 || count >= BLOCK) {
@@ -47,7 +51,7 @@ public final class FreePorts {
             .map((block) -> FIRST + block * BLOCK)
             .filter((first) -> take(first, count))
             .findFirst()
-            .orElseThrow(() -> new IllegalStateException("no " + count + " free ports in a row")) + 1;
+            .orElseThrow(() -> new IllegalStateException("could not find " + count + " consecutive free ports")) + 1;
     }
 
     private static boolean take(int first, int count) {
@@ -71,7 +75,7 @@ public final class FreePorts {
             socket.close();
         }
         catch (IOException ex) {
-            // it was not bound
+            // The socket reserves no block, so the failure can be ignored.
         }
     }
 

@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes only when it is told to. Whoever sleeps is woken in turn, and the next
- * one only when the child sleeps again. Safe for many threads.
+ * A simulated clock that advances only on request. Sleeping threads are woken in deadline
+ * order, and the clock moves to the next deadline only when the child sleeps again. This
+ * class is thread-safe.
  */
 final class ManualTime {
 
@@ -22,7 +23,7 @@ final class ManualTime {
 
     private boolean ended;
 
-    /** The child runs on this thread from now on. */
+    /** Register the current thread as the child's thread. */
     synchronized void begin() {
         this.child = Thread.currentThread();
     }
@@ -53,8 +54,8 @@ final class ManualTime {
     }
 
     /**
-     * Lets time pass, and answers whether the child sleeps after it, or has ended.
-     * @param patience longest time to wait for that, each time
+     * Advance the clock and return whether the child is then sleeping or has ended.
+     * @param patience the maximum real time to wait for the child at each step
      */
     synchronized boolean pass(Duration duration, Duration patience) throws InterruptedException {
         Duration end = this.now.plus(duration);

@@ -8,18 +8,20 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 
 /**
- * Ends Hazelcast members as a crash does, which says nothing. In the log of a test that
- * passes, the errors of hubs that have lost their cluster would look like a failure.
+ * Terminates Hazelcast members without logging, as a crash would. Otherwise, the errors
+ * of hubs that lose their cluster would make a passing test look like a failure.
  */
 final class SilentDeath {
 
-    /** Speaks on the thread that ends the member. */
+    /**
+     * The logger that reports the lost cluster, on the thread that terminates the member.
+     */
     private static final String LOGGER = "io.processhub.internal.hub.HubRun";
 
     private SilentDeath() {
     }
 
-    /** One call at a time: the level belongs to the whole JVM. */
+    /** Terminate the members. Synchronized because the log level is global to the JVM. */
     static synchronized void of(List<HazelcastInstance> members) {
         LoggingSystem logging = LoggingSystem.get(SilentDeath.class.getClassLoader());
         LoggerConfiguration configured = logging.getLoggerConfiguration(LOGGER);

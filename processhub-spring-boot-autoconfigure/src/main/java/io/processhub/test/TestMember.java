@@ -12,9 +12,7 @@ import io.processhub.internal.hub.LocalHub;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * A member of a {@link ClusterTestKit}: the application, with a hub that can be asked.
- */
+/** A member of a {@link ClusterTestKit}: one running instance of the application. */
 public final class TestMember {
 
     private final ConfigurableApplicationContext context;
@@ -49,23 +47,38 @@ public final class TestMember {
         this.id = this.hub.localMember().id();
     }
 
-    /** The hub of this member; of several the primary one. */
+    /**
+     * Return this member's hub, or the primary hub if there are several.
+     * @return the hub
+     */
     public ProcessHubTemplate hub() {
         return this.hub;
     }
 
-    /** A bean of the application on this member. */
+    /**
+     * Return a bean from this member's application context.
+     * @param <T> the type of the bean
+     * @param type the class of the bean
+     * @return the bean
+     */
     public <T> T bean(Class<T> type) {
         return this.context.getBean(type);
     }
 
+    /**
+     * Return this member's application context.
+     * @return the application context
+     */
     public ConfigurableApplicationContext context() {
         return this.context;
     }
 
     /**
-     * Whether the active replica of a child runs here. What the registry says is not
-     * enough: a member that is cut off cannot write there that it has stopped a child.
+     * Return whether the active replica of a child is running on this member. This checks
+     * the child's thread as well as the registry, because a disconnected member cannot
+     * record that it has stopped a child.
+     * @param id the ID of the child
+     * @return {@code true} if the active replica is running here
      */
     public boolean runs(String id) {
         return this.local.alive().contains(ChildKey.of(id)) && this.hub.find(id)
@@ -82,7 +95,7 @@ public final class TestMember {
         return this.network;
     }
 
-    /** Its id when it joined. */
+    /** Return the boot ID that this member had when it joined. */
     @Override
     public String toString() {
         return this.id.value();

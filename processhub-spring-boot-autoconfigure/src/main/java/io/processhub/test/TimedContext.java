@@ -11,11 +11,11 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a child in a {@link ChildTestKit} knows of itself.
+ * The context of a child in a {@link ChildTestKit}, which sleeps on a simulated clock.
  *
- * @param real as a hub gives it
- * @param time by which it sleeps
- * @param kept hears of each checkpoint that was accepted
+ * @param real the context to delegate to
+ * @param time the simulated clock
+ * @param kept receives each accepted checkpoint
  */
 record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
         Consumer<Object> kept) implements ChildContext<@Nullable Object> {
@@ -68,7 +68,7 @@ record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
-        // calls wait until it has come this far
+        // Release the calls that are held back until the child first sleeps.
         this.real.sleep(Duration.ZERO);
         this.time.sleep(duration);
     }

@@ -55,9 +55,9 @@ class GuidedTest {
         assertThat(refusal(guided, ONE_COPY, free("a"), free("b"))).startsWith("no mapping (expected:");
         assertThat(refusal(guided, ONE_COPY, free("a"), bound("b", 1))).startsWith("missing from the mapping");
         assertThat(refusal(guided, ONE_COPY, bound("a", 1, 9)))
-            .isEqualTo("mapped to [127.0.0.1:5701, 127.0.0.1:5709] (expected: as many members as it has copies, 1)");
+            .isEqualTo("mapped to [127.0.0.1:5701, 127.0.0.1:5709] (expected: one member per replica, 1 in total)");
         assertThat(refusal(guided, ONE_COPY, bound("a", 9)))
-            .startsWith("mapped to [127.0.0.1:5709] (expected: of the members [127.0.0.1:5701,");
+            .startsWith("mapped to [127.0.0.1:5709] (expected: members among [127.0.0.1:5701,");
         assertThat(refusal(guided, ONE_COPY, bound("a", 2).requireLabel("zone", "a")))
             .isEqualTo("mapped to [127.0.0.1:5702] (expected: members with the labels {zone=a})");
         assertThat(guided.refusals(List.of(bound("a", 2)), ONE_COPY)).isEmpty();

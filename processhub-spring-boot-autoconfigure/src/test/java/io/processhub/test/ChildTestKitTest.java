@@ -65,7 +65,7 @@ class ChildTestKitTest {
             this.kit.start().timePasses(Duration.ZERO);
             this.counter.ready = false;
             assertThatExceptionOfType(AssertionError.class).isThrownBy(this.kit::move)
-                .withMessage("the child does not move: it is not ready to move");
+                .withMessage("the child did not move: it is not ready to move");
         }
     }
 
@@ -160,13 +160,13 @@ class ChildTestKitTest {
     @Test
     void whatComesTooEarlyOrTooLateIsRefusedAtOnce() {
         assertThatIllegalStateException().isThrownBy(() -> this.kit.timePasses(Duration.ZERO))
-            .withMessage("the child has not been started (expected: start() before)");
+            .withMessage("the child has not been started (expected: a call to start() first)");
         try (this.kit) {
             this.kit.start();
             assertThat(List.<ThrowingCallable>of(() -> this.kit.state(new Counter.Count(41)),
                     () -> this.kit.role(Role.PASSIVE), () -> this.kit.metadata("desk", "7"), this.kit::start))
                 .allSatisfy((late) -> assertThatIllegalStateException().isThrownBy(late)
-                    .withMessageStartingWith("the child has been started already"));
+                    .withMessageStartingWith("the child has already been started"));
         }
     }
 

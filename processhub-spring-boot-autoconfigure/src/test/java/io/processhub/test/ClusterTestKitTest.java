@@ -122,7 +122,7 @@ class ClusterTestKitTest {
             .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, AloneByDefaultTest.OwnHazelcast.class)
                 .properties("spring.main.web-application-type=none")
                 .start(1))
-            .withMessageStartingWith("The application brings its own Hazelcast instance");
+            .withMessageStartingWith("The application provides its own Hazelcast instance");
         assertThat(Hazelcast.getAllHazelcastInstances()).hasSize(before);
     }
 
@@ -163,7 +163,7 @@ class ClusterTestKitTest {
             cluster.kill(gone);
             assertThat(List.<Consumer<TestMember>>of(cluster::kill, cluster::leave, cluster::split))
                 .allSatisfy((again) -> assertThatIllegalArgumentException().isThrownBy(() -> again.accept(gone))
-                    .withMessageStartingWith("member: " + gone + " (expected: one that runs"));
+                    .withMessageStartingWith("member: " + gone + " (expected: a running member"));
             assertThatIllegalStateException().isThrownBy(cluster::hub)
                 .withMessageStartingWith("the cluster has no members");
             assertThat(gone.network().port()).as("for those who still look for it").isPositive();

@@ -163,7 +163,7 @@ class FindingMonitorsTest extends OneMemberTest {
         problem(this.api.get("/no-such-path"), 404, "No static resource");
         problem(this.api.delete("/cluster"), 405, "Method 'DELETE' is not supported");
         problem(this.api.post("/actuator/processhub/uptime-monitor/stop", "application/json", "{\"id\":"), 400,
-                "body: no JSON that is understood here: Unexpected end-of-input");
+                "body: invalid JSON: Unexpected end-of-input");
         assertThat(this.api.post("/internal/results", "application/json", "[\"unknown\"]").text()).isEqualTo("{}");
     }
 

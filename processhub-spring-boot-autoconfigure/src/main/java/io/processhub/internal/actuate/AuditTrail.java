@@ -14,8 +14,8 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Publishes what operators did, or were refused, as audit events of type
- * {@code PROCESSHUB_STOP} and the like.
+ * Publishes operator actions, including rejected ones, as audit events with types such as
+ * {@code PROCESSHUB_STOP}.
  */
 public final class AuditTrail {
 
@@ -28,13 +28,13 @@ public final class AuditTrail {
     }
 
     /**
-     * What someone wanted done.
+     * The parameters of an operator action, as they were given.
      *
-     * @param hub hub that was named
-     * @param id child that was named, if any
-     * @param member member that was named, if any
-     * @param members size that was given, if any
-     * @param weight share that was given, if any
+     * @param hub the ID of the hub
+     * @param id the ID of the child, if any
+     * @param member the member, if any
+     * @param members the cluster size, if any
+     * @param weight the weight, if any
      */
     public record Deed(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight) {
@@ -65,7 +65,7 @@ public final class AuditTrail {
         return "PROCESSHUB_" + operation.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Who asks, as far as that is known. */
+    /** Return the name of the principal, or {@code anonymous} if there is none. */
     public static String name(SecurityContext context) {
         Principal principal = context.getPrincipal();
         return (principal == null) ? NOBODY : principal.getName();

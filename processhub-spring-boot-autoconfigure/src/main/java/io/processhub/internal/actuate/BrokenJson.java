@@ -22,15 +22,18 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * Says what is wrong with JSON that the endpoint is sent: Spring MVC reads it before the
- * endpoint is asked, and answers nothing but 400. Whatever else fails is left to the
- * application.
+ * Explains why the JSON body of an endpoint request is invalid. Spring MVC reads the body
+ * before it invokes the endpoint, and would respond with a bare 400. All other exceptions
+ * are left to the application.
  */
 public final class BrokenJson implements HandlerExceptionResolver, Ordered {
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 
-    /** What Jackson has found, in a message that is full of Java's types. */
+    /**
+     * Extracts the unexpected token from Jackson's message, which is otherwise about Java
+     * types.
+     */
     private static final Pattern TOKEN = Pattern.compile("JsonToken\\.(\\w+)");
 
     private final PathMappedEndpoints endpoints;
@@ -41,7 +44,7 @@ public final class BrokenJson implements HandlerExceptionResolver, Ordered {
         this.endpoints = endpoints;
     }
 
-    /** Before those of the application, which would answer for all requests. */
+    /** Run before the application's resolvers, which may handle all requests. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -63,7 +66,7 @@ public final class BrokenJson implements HandlerExceptionResolver, Ordered {
                         reason(unreadable.getMostSpecificCause()))));
         }
         catch (IOException _) {
-            // whoever asked has gone
+            // The client has disconnected.
         }
         return new ModelAndView();
     }
@@ -73,21 +76,21 @@ public final class BrokenJson implements HandlerExceptionResolver, Ordered {
             return "body: " + cause.getMessage();
         }
         if (!(broken instanceof MismatchedInputException)) {
-            return "body: no JSON that is understood here: " + broken.getOriginalMessage();
+            return "body: invalid JSON: " + broken.getOriginalMessage();
         }
         Matcher token = TOKEN.matcher(broken.getOriginalMessage());
         String sent = token.find() ? sent(token.group(1))
-                : (broken instanceof InvalidFormatException) ? "an empty text" : "nothing in it";
+                : (broken instanceof InvalidFormatException) ? "an empty string" : "no content";
         return broken.getPath().isEmpty() ? "body: " + sent + " (expected: an object, such as {\"id\": \"a\"})"
-                : broken.getPath().getFirst().getPropertyName() + ": " + sent + " (expected: text in quotes)";
+                : broken.getPath().getFirst().getPropertyName() + ": " + sent + " (expected: a string)";
     }
 
     private static String sent(String token) {
         return switch (token) {
-            case "START_ARRAY" -> "a list";
+            case "START_ARRAY" -> "an array";
             case "START_OBJECT" -> "an object";
-            case "VALUE_STRING" -> "a text";
-            case "VALUE_TRUE", "VALUE_FALSE" -> "true or false";
+            case "VALUE_STRING" -> "a string";
+            case "VALUE_TRUE", "VALUE_FALSE" -> "a boolean";
             default -> "a number";
         };
     }

@@ -12,16 +12,17 @@ import io.processhub.internal.child.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one child.
+ * The endpoint's detailed description of one child.
  *
- * @param args arguments, as they may be shown
- * @param metadata metadata, as they may be shown
- * @param restart policy of its own, null if it has none
- * @param shutdown time it has to end, in ISO-8601
- * @param epoch last epoch granted for it
- * @param owners members it belongs to, the best one first
- * @param why why it is where it is
- * @param blocked its calls and callbacks on this member that have not returned in time
+ * @param args the arguments, sanitized
+ * @param metadata the metadata, sanitized
+ * @param restart the child's own restart policy, or {@code null} if it uses the hub's
+ * @param shutdown the grace period, in ISO-8601 format
+ * @param epoch the latest epoch granted for the child
+ * @param owners the child's owners, in order of preference
+ * @param why an explanation of the child's placement
+ * @param blocked the child's calls and callbacks on this member that have not returned in
+ * time
  */
 public record ChildDetails(String id, String type, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
@@ -29,7 +30,7 @@ public record ChildDetails(String id, String type, @Nullable Object args, Collec
 
     private static final int MAX_STACKS = 10;
 
-    /** What follows a crash. */
+    /** A summary of a restart policy. */
     public record Restart(RestartPolicy.Mode mode, int maxRestarts, String within) {
     }
 

@@ -14,14 +14,15 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some children, sorted by id.
+ * A page of children, sorted by ID.
  *
- * @param children rows of this page
- * @param next value of {@code after} for the next page; null if there is none
+ * @param children the children on this page
+ * @param next the value of {@code after} for the next page, or {@code null} on the last
+ * page
  */
 public record ChildPage(List<Row> children, @Nullable String next) {
 
-    /** A child in a list. */
+    /** A summary of one child. */
     public record Row(String id, String type, Collection<String> tags, List<Replica> replicas) {
 
         static Row of(ChildRecord row) {
@@ -33,7 +34,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     /**
      * One replica of a child.
      *
-     * @param restarts how often it was started again under its epoch
+     * @param restarts the number of restarts under the current epoch
      */
     public record Replica(String member, Role role, Claim.State state, long epoch, int restarts,
             @Nullable String error) {
@@ -48,7 +49,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
 
     }
 
-    /** The children that a query asks for. */
+    /** Return the page of children that match the query. */
     public static ChildPage of(OperatedHub hub, Query query) {
         int limit = query.rows();
         List<ChildRecord> found = find(hub, query);
@@ -60,8 +61,8 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     }
 
     /**
-     * The row of a child, if there is one. One that was stopped, and runs all the same,
-     * is there until it has ended.
+     * Find the record of a child. A stopped child that is stuck remains visible until it
+     * has ended.
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
         return Optional.ofNullable(hub.members().registry().row(key)).filter((row) -> !row.isRemoved() || isStuck(row));

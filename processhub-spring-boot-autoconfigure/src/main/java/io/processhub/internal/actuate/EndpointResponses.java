@@ -8,7 +8,7 @@ import io.processhub.NoQuorumException;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
 
-/** Turns what an endpoint did, or refused, into what HTTP says. */
+/** Maps the results and exceptions of endpoint operations to HTTP responses. */
 public final class EndpointResponses {
 
     private static final MimeType PROBLEM = MimeType.valueOf("application/problem+json");
@@ -18,7 +18,10 @@ public final class EndpointResponses {
     private EndpointResponses() {
     }
 
-    /** The body that a supplier makes, or a problem that says why it made none. */
+    /**
+     * Return a response with the supplied body, or with a {@link Problem} if the supplier
+     * rejects the request.
+     */
     public static WebEndpointResponse<Object> of(int status, Supplier<Object> body) {
         try {
             return new WebEndpointResponse<>(body.get(), status);

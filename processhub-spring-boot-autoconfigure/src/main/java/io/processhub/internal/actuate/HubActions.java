@@ -22,17 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * What operators may do to a hub.
+ * Executes an operator action on a hub. The components are the request's parameters.
  *
- * @param id child that is meant
- * @param member member that is meant, by its address or boot id; the one that is asked if
- * null
- * @param members size of the cluster that is meant
- * @param weight share of the children that is meant
- * @param force whether the size may be greater than the number of members that are seen
- * @param type child type of a child that is to start
- * @param args its arguments, as JSON
- * @param tags words to find it by, with commas between them
+ * @param id the ID of the child
+ * @param member the address or boot ID of the member, or {@code null} for this member
+ * @param members the new cluster size
+ * @param weight the member's new weight
+ * @param force whether the cluster size may exceed the number of visible members
+ * @param type the type of the child to start
+ * @param args the child's arguments as JSON
+ * @param tags the child's tags, separated by commas
  */
 public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
         @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
@@ -83,7 +82,10 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                 result.stopped().getOrDefault(key, List.of()).stream().map(MemberId::value).toList());
     }
 
-    /** The hub limits how long it takes, and fails what it cannot answer any more. */
+    /**
+     * Wait without a timeout, because the hub times requests out and fails those that it
+     * can no longer complete.
+     */
     private static <T> T await(CompletableFuture<T> done) {
         try {
             return done.join();
@@ -112,7 +114,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> notFound(key));
         if (row.claims().isEmpty()) {
             throw new RefusedRequestException(RefusedRequestException.CONFLICT,
-                    "child '" + key + "': no member holds it, so that it is about to start anyway");
+                    "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
         return Map.of("id", key.value(), "asked", ChildPage.Replica.of(row).getFirst().member());
@@ -134,7 +136,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         return Map.of("id", key.value(), "member", target.value());
     }
 
-    /** Whoever is named, or the member that is asked. */
+    /** Return the member named in the request, or this member by default. */
     private MemberId target() {
         return (this.member == null) ? this.hub.hub().localMember().id()
                 : Query.member("member", this.member, this.hub.hub().members());
@@ -163,7 +165,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         return Map.of("members", this.hub.hub().members().size());
     }
 
-    /** What becomes of it is seen by the members that are left. */
+    /** Request a drain without waiting for it. The remaining members show its outcome. */
     private Object drain() {
         MemberId target = target();
         List<ChildKey> held = new ArrayList<>();
@@ -185,8 +187,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         int seen = this.hub.hub().members().size();
         if (size > seen && !Boolean.parseBoolean(this.force)) {
             throw new IllegalArgumentException("members: " + size + " (expected: at most " + seen
-                    + ", as many as are seen here; with more, children may stop everywhere. force=true does it"
-                    + " all the same)");
+                    + ", the number of visible members; a larger size may stop children on all members."
+                    + " Set force=true to override this check)");
         }
         this.hub.operations().resetClusterSize(size);
         return Map.of("members", size);
@@ -194,7 +196,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private ChildKey key() {
         if (this.id == null) {
-            throw new IllegalArgumentException("id: not set (expected: the name of a child)");
+            throw new IllegalArgumentException("id: not set (expected: the ID of a child)");
         }
         return ChildKey.of(this.id);
     }

@@ -4,10 +4,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What makes a hub ill.
+ * Configuration properties for the hub's health indicator.
  *
- * @param failingShare Share of the children of this member, up to 1 for all, that have to
- * fail again and again to take it out of service; 0 if that never does.
+ * @param failingShare Fraction of this member's children that must be parked or failing
+ * repeatedly for the member to be reported as out of service. Use 1 for all children, or
+ * 0 to disable the check.
  */
 @ConfigurationProperties("management.health.processhub")
 public record HubHealthProperties(@DefaultValue("1") double failingShare) {

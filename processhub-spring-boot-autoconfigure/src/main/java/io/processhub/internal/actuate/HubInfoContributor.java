@@ -10,8 +10,8 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
 /**
- * Tells the application's info of each of its hubs: strategies, member, expected
- * failover.
+ * Adds each hub's local member, strategies and expected failover time to the {@code info}
+ * endpoint.
  */
 public final class HubInfoContributor implements InfoContributor {
 

@@ -13,12 +13,12 @@ import io.processhub.internal.child.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hub at a glance.
+ * The endpoint's summary of a hub.
  *
- * @param alive whether it runs on this member
- * @param localMember boot id of this member
- * @param members how many members this one sees
- * @param children how many children there are on all of them
+ * @param alive whether the hub is running on this member
+ * @param localMember the boot ID of this member
+ * @param members the number of visible members
+ * @param children the number of children on all members
  * @param blocked the calls and callbacks on this member that have been blocked the
  * longest
  */
@@ -38,36 +38,36 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     public record All(List<HubOverview> hubs) {
     }
 
-    /** Members of a hub, eldest first. */
+    /** The members of a hub, oldest first. */
     public record Members(List<MemberRow> members) {
     }
 
     /**
-     * How children are spread.
+     * The distribution of children over the members.
      *
-     * @param distribution strategy that spreads them
+     * @param distribution the name of the distribution strategy
      */
     public record Ring(String distribution, List<Place> members) {
     }
 
     /**
-     * A member.
+     * A summary of one member.
      *
-     * @param self whether it is this one
-     * @param children how many claims it holds
-     * @param load how busy it is, from 0 to 1; null if the distribution strategy does not
-     * ask for it
+     * @param self whether it is the local member
+     * @param children the number of claims that it holds
+     * @param load its load from 0 to 1, or {@code null} if the distribution strategy does
+     * not measure load
      */
     public record MemberRow(String id, String name, Member.Status status, double weight, Map<String, String> labels,
             boolean self, int children, @Nullable Double load) {
     }
 
     /**
-     * Place of a member among the others.
+     * One member's part of the distribution.
      *
-     * @param share part of the children it is to own, from 0 to 1; null if the strategy
-     * cannot tell
-     * @param children how many claims it holds
+     * @param share the fraction of the children that it should own, or {@code null} if
+     * the strategy does not report shares
+     * @param children the number of claims that it holds
      */
     public record Place(String id, double weight, Member.Status status, @Nullable Double share, int children) {
     }

@@ -16,12 +16,12 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
 import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
 
 /**
- * Refuses requests with parameters that nobody would look at: Actuator leaves them out,
- * and a misspelt condition would be none.
+ * Rejects endpoint requests that have unknown parameters. Actuator ignores them, so a
+ * misspelled filter would silently match everything.
  */
 public final class KnownParameters implements OperationInvokerAdvisor {
 
-    /** What each part and operation of a hub looks at. */
+    /** The parameters that each part and action accepts. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
             Map.entry("ring", Set.of()), Map.entry("child", Set.of("id")),
             Map.entry("children", Set.of("tag", "member", "state", "limit", "after")),
@@ -52,14 +52,14 @@ public final class KnownParameters implements OperationInvokerAdvisor {
             Set<String> unknown = new TreeSet<>(given.keySet());
             unknown.removeAll(known);
             selectors.forEach(unknown::remove);
-            // a part that there is not is told by the endpoint itself
+            // The endpoint itself reports an unknown part or action.
             return (unknown.isEmpty() || !path.equals("") && !BY_PATH.containsKey(path.toString()))
                     ? invoker.invoke(context) : EndpointResponses.of(0, () -> refuse(unknown.iterator().next(), known));
         };
     }
 
     private static Object refuse(String name, Set<String> known) {
-        throw new IllegalArgumentException(name + ": no such parameter here (expected: "
+        throw new IllegalArgumentException(name + ": unknown parameter (expected: "
                 + (known.isEmpty() ? "none" : known.stream().sorted().collect(Collectors.joining(", "))) + ")"
                 + Suggestion.didYouMean(name, known));
     }

@@ -10,8 +10,8 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * Listens to the hubs of an application, and keeps the moves of each apart: of several
- * hubs events have the id as their source.
+ * Records the recent moves of each hub of the application. If there are several hubs, the
+ * source of an event is the ID of its hub.
  */
 public final class MoveJournal {
 
@@ -48,7 +48,7 @@ public final class MoveJournal {
         return this.hubs.computeIfAbsent(hubId, (id) -> new RecentMoves(this.clock));
     }
 
-    /** Moves in a hub of this application. */
+    /** Return the recent moves of the given hub. */
     public RecentMoves of(String hubId) {
         RecentMoves own = this.hubs.get(hubId);
         return (own != null) ? own : hub(ONLY_HUB);

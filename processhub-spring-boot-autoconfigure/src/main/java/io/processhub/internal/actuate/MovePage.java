@@ -9,23 +9,23 @@ import io.processhub.ProcessHubEvent.MoveReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest moves of children, newest first, as far as this member has heard of them
- * since it started.
+ * The most recent moves that this member has observed since it started, newest first.
  *
- * @param migration strategy by which children move that are not taken over
+ * @param migration the migration strategy, which applies to all moves except takeovers
  */
 public record MovePage(String migration, List<Move> moves) {
 
     /**
-     * A move.
+     * One move of a child.
      *
-     * @param at when this member heard of it
-     * @param reason {@code TAKEOVER} from a member that is gone, {@code DRAIN} of one
-     * that leaves, {@code PLAN} otherwise
-     * @param promoted whether the child stood by where it is active now
-     * @param tookMillis time until it ran, in milliseconds: for a takeover since its
-     * holder was known to be gone, otherwise since its claim had gone over; null on
-     * members it did not come to, unless it was promoted, and until it runs
+     * @param at the time at which this member learned of the move
+     * @param reason {@code TAKEOVER} from a lost member, {@code DRAIN} from a leaving
+     * member, otherwise {@code PLAN}
+     * @param promoted whether a standby became the active replica
+     * @param tookMillis the milliseconds until the child ran, measured from the detected
+     * loss of its holder for a takeover, otherwise from the transfer of the claim. Except
+     * for a promotion, it is {@code null} until the child runs and on members other than
+     * the destination
      */
     public record Move(String id, String from, String to, Instant at, MoveReason reason, boolean promoted, long epoch,
             @Nullable Long tookMillis) {

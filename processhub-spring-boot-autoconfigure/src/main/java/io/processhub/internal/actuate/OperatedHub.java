@@ -7,12 +7,12 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 
 /**
- * A hub that operators look at and act on.
+ * The views of one hub that the endpoint needs.
  *
- * @param profile its settings
- * @param hub what is known of it on this member
- * @param operations the same hub, as applications see it
- * @param members the same hub, to ask something of one of its members
+ * @param profile a summary of the hub's settings
+ * @param hub the hub's state on this member
+ * @param operations the hub's application API
+ * @param members the hub's internal API, for actions on a specific member
  */
 public record OperatedHub(HubConfigSummary profile, Hub hub, ProcessHubOperations operations, LocalHub members) {
 

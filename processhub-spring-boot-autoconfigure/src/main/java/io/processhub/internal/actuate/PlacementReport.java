@@ -13,7 +13,7 @@ import io.processhub.Role;
 import io.processhub.Succession;
 import org.jspecify.annotations.Nullable;
 
-/** Says of a child why it is where it is, and what will come of it. */
+/** Explains a child's current placement and what happens to it next. */
 final class PlacementReport {
 
     private final OperatedHub hub;
@@ -28,8 +28,8 @@ final class PlacementReport {
     }
 
     /**
-     * Members that the distribution strategy names for the child, the best one first;
-     * none if it fails, which {@link #why} tells then.
+     * Return the child's owners in order of preference. If the distribution strategy
+     * fails, return an empty list and let {@link #why} report the failure.
      */
     List<MemberId> owners(ChildRecord row) {
         if (row.isRemoved()) {
@@ -52,74 +52,74 @@ final class PlacementReport {
 
     String why(ChildRecord row, List<MemberId> owners) {
         if (row.isRemoved()) {
-            return "It was stopped, and still runs on " + names(row.claims().stream().map(Claim::member).toList())
-                    + ". It is gone when it has ended; the log of that member says what it does instead.";
+            return "The child was stopped but is still running on " + names(row.claims().stream().map(Claim::member).toList())
+                    + ". It is removed when it ends. The member's log shows its stack trace.";
         }
         List<String> sentences = new ArrayList<>();
         if (!this.hub.hub().quorum().held()) {
-            sentences.add("This member has no quorum: what it knows may be out of date, and nothing runs on it.");
+            sentences.add("This member has no quorum, so it runs no children and its view may be out of date.");
         }
         if (this.failure != null) {
-            sentences.add("The distribution strategy " + strategy() + " fails (" + this.failure
-                    + "): children stay where they are until it answers.");
+            sentences.add("The distribution strategy " + strategy() + " failed (" + this.failure
+                    + "). Children stay where they are until it returns a result.");
         }
         else if (owners.isEmpty()) {
             sentences.add(nobody(row));
         }
         row.claims().forEach((claim) -> sentences.add(place(claim, owners) + fate(claim)));
         if (row.claims().isEmpty()) {
-            sentences.add("No member holds it" + (owners.isEmpty() ? "." : "; it belongs to " + names(owners) + " by "
-                    + strategy() + " and starts there as soon as that" + " member finds it free."));
+            sentences.add("No member holds the child" + (owners.isEmpty() ? "." : ". It is assigned to " + names(owners)
+            + " by " + strategy() + " and starts there as soon as it is claimed."));
         }
         return String.join(" ", sentences);
     }
 
     private String nobody(ChildRecord row) {
         if (this.members.stream().noneMatch(Member::isUp)) {
-            return "No member takes children now.";
+            return "No member currently accepts children.";
         }
         if (this.members.stream().noneMatch((member) -> member.isUp() && member.knows(row.spec().type()))) {
-            return "No member that takes children has its type " + row.spec().type() + ".";
+            return "No member that accepts children has the child type " + row.spec().type() + ".";
         }
         Placement placement = row.spec().placement();
-        return "No member that takes children owns it by " + strategy()
-                + (placement.labels().isEmpty() ? "" : "; it requires the labels " + placement.labels())
-                + (placement.members().isEmpty() ? "" : "; it is bound to " + placement.members()) + ".";
+        return "No member that accepts children is selected by " + strategy()
+                + (placement.labels().isEmpty() ? "" : "; the child requires the labels " + placement.labels())
+                + (placement.members().isEmpty() ? "" : "; the child is bound to " + placement.members()) + ".";
     }
 
     @SuppressWarnings("deprecation")
     private String place(Claim claim, List<MemberId> owners) {
         MemberId holder = claim.member();
-        String here = ((claim.role() == Role.PASSIVE) ? "It stands by on " : "It is on ") + holder;
+        String here = ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + holder;
         if (this.members.stream().noneMatch((member) -> member.id().equals(holder))) {
-            return "Its holder " + holder + " is not seen here; " + (owners.isEmpty() ? "it waits for an owner"
-                    : names(owners) + " takes it over when the cluster is sure that the holder is gone");
+            return "The holder " + holder + " is not visible to this member; " + (owners.isEmpty() ? "the child is waiting for an owner"
+            : names(owners) + " will take the child over once the holder is confirmed to be down");
         }
         if (owners.contains(holder)) {
-            return here + " because " + strategy() + " names that member its owner, of "
-                    + this.members.stream().filter(Member::isUp).count() + " that take children";
+            return here + " because " + strategy() + " selects that member as its owner (members accepting children: "
+            + this.members.stream().filter(Member::isUp).count() + ")";
         }
         if (this.members.stream()
             .anyMatch((member) -> member.id().equals(holder) && member.status() == Member.Status.CORDONED)) {
-            return here + " because that member is cordoned: it keeps its children and takes no others";
+            return here + " because that member is cordoned: it keeps its children and receives no new ones";
         }
         if (this.members.stream().anyMatch((member) -> member.id().equals(holder) && member.isUp())
                 && Succession.taking(this.members).stream().noneMatch((member) -> member.id().equals(holder))) {
-            return here + " until that member leaves: one with a newer version of the application takes its place";
+            return here + " until that member leaves, because a member with a newer application version is replacing it";
         }
-        return here + (owners.isEmpty() ? "" : " although it belongs to " + names(owners) + " by " + strategy()
-                + ": it is about to move there; or it was moved here by hand, or failed too often there, and goes back"
-                + " when members come or go, or after a rebalance");
+        return here + (owners.isEmpty() ? "" : " although " + strategy() + " assigns it to " + names(owners)
+        + ". Either it is about to move there, or it was moved away manually or after repeated failures"
+        + " and returns when members join or leave, or after a rebalance");
     }
 
     private static String fate(Claim claim) {
         String error = (claim.error() != null) ? ": " + claim.error() : "";
         return switch (claim.state()) {
             case RUNNING -> ".";
-            case STARTING -> "; its bean is being built.";
-            case RESTARTING -> "; it waits for its next start" + error + ".";
-            case FAILED -> "; it is parked because it failed too often" + error + ". A restart gives it another try.";
-            case STUCK -> "; it was told to stop and still runs, and keeps its claim until it ends.";
+            case STARTING -> "; its bean is being created.";
+            case RESTARTING -> "; it is waiting to be restarted" + error + ".";
+            case FAILED -> "; it is parked because it failed too often" + error + ". Restart it to try again.";
+            case STUCK -> "; it was asked to stop but is still running, and keeps its claim until it ends.";
         };
     }
 

@@ -9,14 +9,15 @@ import io.processhub.Plan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What would move.
+ * A page of the moves that a membership or weight change would cause.
  *
- * @param children how many children there are
- * @param moving how many of them would move
- * @param gains how many each member would get
- * @param losses how many each member would lose
- * @param moves those of this page, sorted by name
- * @param next value of {@code after} for the next page; null if there is none
+ * @param children the total number of children
+ * @param moving the number of children that would move
+ * @param gains the number of children that each member would gain
+ * @param losses the number of children that each member would lose
+ * @param moves the moves on this page, sorted by child ID
+ * @param next the value of {@code after} for the next page, or {@code null} on the last
+ * page
  */
 public record PlanPage(int children, int moving, Map<String, Integer> gains, Map<String, Integer> losses,
         List<Move> moves, @Nullable String next) {

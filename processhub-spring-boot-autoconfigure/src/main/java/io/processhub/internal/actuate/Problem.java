@@ -1,9 +1,9 @@
 package io.processhub.internal.actuate;
 
 /**
- * Why a request was refused, in the form of RFC 9457.
+ * The RFC 9457 problem details of a rejected request.
  *
- * @param detail names the value that was given and what was expected
+ * @param detail a message that names the given value and the expected one
  */
 public record Problem(String title, int status, String detail) {
 }

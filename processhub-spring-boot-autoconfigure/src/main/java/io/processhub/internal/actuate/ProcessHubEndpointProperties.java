@@ -8,10 +8,11 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What the endpoint shows.
+ * Configuration properties for the {@code processhub} endpoint.
  *
- * @param showValues When to show values of arguments and metadata of children.
- * @param roles Roles that count as authorized; everyone who is authenticated if empty.
+ * @param showValues When to show the values of children's arguments and metadata.
+ * @param roles Roles used to determine whether a user is authorized to be shown values.
+ * When empty, all authenticated users are authorized.
  */
 @ConfigurationProperties("management.endpoint.processhub")
 public record ProcessHubEndpointProperties(@DefaultValue("never") Show showValues, @DefaultValue Set<String> roles) {

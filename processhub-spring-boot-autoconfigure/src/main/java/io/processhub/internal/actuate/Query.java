@@ -14,18 +14,18 @@ import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parameters of a request as they were given; each is null if it was not.
+ * The raw parameters of a read request. Each is {@code null} if it was not given.
  *
- * @param tag children with this tag
- * @param member children of the member with this boot id or address; or whose weight is
- * to change
- * @param state children in this state
- * @param limit most rows of a page
- * @param after rows whose names come after this one
- * @param id name of one child
- * @param join address of a member that is to join
- * @param leave boot id or address of a member that is to leave
- * @param weight weight of the member that joins or changes
+ * @param tag the tag to filter by
+ * @param member the boot ID or address of the member to filter by, or whose weight would
+ * change
+ * @param state the state to filter by
+ * @param limit the maximum number of entries on a page
+ * @param after the child ID after which the page starts
+ * @param id the ID of one child
+ * @param join the address of a member that would join
+ * @param leave the boot ID or address of a member that would leave
+ * @param weight the weight of the member that would join or change
  */
 public record Query(@Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
         @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
@@ -51,7 +51,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
             }
         }
         catch (NumberFormatException ex) {
-            // told below, as numbers out of bounds are
+            // Reported below, like a number that is out of range.
         }
         throw invalid("limit", this.limit, "1 to " + MAX_LIMIT, "");
     }
@@ -60,7 +60,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         return (this.after != null) ? this.after : "";
     }
 
-    /** Name of a state, or null if any will do. */
+    /** Return the normalized state filter, or {@code null} if there is none. */
     @Nullable String wantedState() {
         if (this.state == null) {
             return null;
@@ -77,7 +77,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         return Stream.concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING)).toList();
     }
 
-    /** The change that is to be planned. */
+    /** Return the membership or weight change to plan for. */
     Change change(List<Member> members) {
         long given = Stream.of(this.join, this.leave, this.member).filter((value) -> value != null).count();
         if (given != 1 || (this.member != null && this.weight == null) || (this.leave != null && this.weight != null)) {
@@ -100,11 +100,11 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
             return Double.parseDouble(weight);
         }
         catch (NumberFormatException ex) {
-            throw invalid("weight", weight, "a number more than 0, at most 1000", "");
+            throw invalid("weight", weight, "a number greater than 0, at most 1000", "");
         }
     }
 
-    /** The member of this boot id or address. */
+    /** Return the member with the given boot ID or address. */
     static MemberId member(String name, String given, List<Member> members) {
         return members.stream()
             .filter((member) -> isNamed(given, member.id()))
@@ -113,7 +113,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
             .orElseThrow(() -> unknownMember(name, given, members));
     }
 
-    /** Whether this is the boot id of a member, or its address. */
+    /** Return whether the given value is the member's boot ID or address. */
     static boolean isNamed(String given, MemberId member) {
         return member.value().equals(given) || member.address().equals(given);
     }

@@ -17,8 +17,8 @@ import io.processhub.ProcessHubEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest moves of children of a hub that this member has heard of, between whichever
- * members: at most {@value #KEPT}. Safe for use by several threads.
+ * Retains the last {@value #KEPT} moves of a hub that this member has observed, between
+ * any members. This class is thread-safe.
  */
 final class RecentMoves {
 
@@ -30,17 +30,17 @@ final class RecentMoves {
 
     private final Deque<Entry> newestFirst = new ArrayDeque<>();
 
-    /** Moves to members whose children have not said yet that they run. */
+    /** The moves whose children have not yet reported that they are running. */
     private final Map<ChildKey, Entry> arriving = new HashMap<>();
 
-    /** When members left. */
+    /** The time at which each departed member left. */
     private final Map<MemberId, Instant> left = new LinkedHashMap<>();
 
     RecentMoves(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** A move, and how it went on. */
+    /** A move and, once known, its duration. */
     private static final class Entry {
 
         private final ProcessHubEvent.ChildMoved move;
@@ -82,7 +82,10 @@ final class RecentMoves {
         }
     }
 
-    /** Told only on the member where the child runs now. */
+    /**
+     * Record the duration of a move. This event is published only on the destination
+     * member.
+     */
     synchronized void hear(ProcessHubEvent.ChildStarted event) {
         Entry entry = this.arriving.get(event.key());
         if (entry != null && entry.move.epoch() == event.epoch()) {
@@ -91,13 +94,16 @@ final class RecentMoves {
         }
     }
 
-    /** Children of a lost member wait from the moment when it is known to be lost. */
+    /**
+     * Return the start of a move. A takeover starts when the loss of the holder is
+     * detected.
+     */
     private Instant since(Entry entry) {
         return (entry.move.reason() == ProcessHubEvent.MoveReason.TAKEOVER)
                 ? this.left.getOrDefault(entry.move.from(), entry.at) : entry.at;
     }
 
-    /** The newest moves that a condition holds for, newest first. */
+    /** Return the most recent matching moves, newest first. */
     synchronized List<MovePage.Move> list(Predicate<ProcessHubEvent.ChildMoved> condition, int limit) {
         return this.newestFirst.stream()
             .filter((entry) -> condition.test(entry.move))

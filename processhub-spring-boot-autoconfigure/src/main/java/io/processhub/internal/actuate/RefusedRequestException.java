@@ -4,7 +4,7 @@ import java.io.Serial;
 
 import io.processhub.ProcessHubException;
 
-/** A request that cannot be answered as it stands. */
+/** Thrown to reject an endpoint request with a specific HTTP status. */
 public final class RefusedRequestException extends ProcessHubException {
 
     @Serial

@@ -12,9 +12,9 @@ import org.springframework.boot.actuate.endpoint.SanitizableData;
 import org.springframework.boot.actuate.endpoint.Sanitizer;
 
 /**
- * Shows or hides what applications have put into children. Names are always shown.
+ * Sanitizes the values of a child's arguments and metadata. Names are always shown.
  *
- * @param sanitizer hides values, all or those that the application wants hidden
+ * @param sanitizer masks all values, or those that the application's functions select
  * @param show whether values may be shown
  */
 public record ShownValues(Sanitizer sanitizer, boolean show) {
@@ -25,7 +25,10 @@ public record ShownValues(Sanitizer sanitizer, boolean show) {
         return shown;
     }
 
-    /** Arguments as JSON carries them; null if there are none. */
+    /**
+     * Return the sanitized arguments in their JSON structure, or {@code null} if there
+     * are none.
+     */
     @Nullable Object args(@Nullable Object args) {
         return (args instanceof Json json) ? shown("args", JsonMapper.shared().readValue(json.text(), Object.class))
                 : shown("args", args);

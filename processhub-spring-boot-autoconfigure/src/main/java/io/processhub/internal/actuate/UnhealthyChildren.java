@@ -15,13 +15,13 @@ import io.processhub.MemberId;
 import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
-/** Children of this member that somebody has to see to. */
+/** Collects the children of this member that need an operator's attention. */
 public final class UnhealthyChildren {
 
-    /** Names in one detail; the endpoint {@code processhub} lists the others. */
+    /** The maximum number of IDs in one health detail. The endpoint lists all of them. */
     private static final int MOST_NAMES = 10;
 
-    /** Starts after which a child that has an error does not fail by chance. */
+    /** The incarnation from which a child with an error counts as failing repeatedly. */
     private static final int AGAIN = 3;
 
     private final List<String> restarting = new ArrayList<>();
@@ -45,8 +45,8 @@ public final class UnhealthyChildren {
     }
 
     /**
-     * Looks at all rows.
-     * @param computing stacks of children that compute without a pause
+     * Scan the registry for unhealthy children of this member.
+     * @param computing the stack traces of children that compute without yielding
      */
     public static UnhealthyChildren of(Hub hub, Map<ChildKey, String> computing) {
         UnhealthyChildren troubles = new UnhealthyChildren(computing);
@@ -76,7 +76,8 @@ public final class UnhealthyChildren {
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
             if (QuarantineMark.isQuarantined(claim)) {
-                // Not a fault of this member, so it does not take it out of service.
+                // A quarantine is not this member's fault, so it does not affect the
+                // status.
                 this.quarantined.add(name);
             }
             else {
@@ -84,7 +85,8 @@ public final class UnhealthyChildren {
             }
         }
         else if (claim.error() != null) {
-            // it may run for a moment in between
+            // Check the error and not the state, because the child may run briefly
+            // between failures.
             this.restarting.add(name);
             this.lastError = claim.error();
             this.failing += (claim.incarnation() >= AGAIN) ? 1 : 0;
@@ -92,19 +94,19 @@ public final class UnhealthyChildren {
     }
 
     /**
-     * Whether at least this share of the children fails again and again; never if it is
-     * 0.
+     * Return whether at least the given fraction of the children is parked or failing
+     * repeatedly. A fraction of 0 disables the check.
      */
     public boolean isFailing(double share) {
         return share > 0 && this.failing > 0 && this.failing >= share * this.all;
     }
 
-    /** How many of the children fail. */
+    /** Return the health reason that states how many children are failing. */
     public String failing() {
-        return this.failing + " of the " + this.all + " children of this member fail again and again";
+        return this.failing + " of " + this.all + " children on this member are parked or failing repeatedly";
     }
 
-    /** Details for people; empty if there is no trouble. */
+    /** Return the health details, which are empty if all children are healthy. */
     public Map<String, Object> details() {
         Map<String, Object> details = new LinkedHashMap<>();
         put(details, "restarting", this.restarting, "lastError", this.lastError);

@@ -14,8 +14,8 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Tells in the metadata of this application's registrations where its member listens,
- * before they are registered. What the application tells there itself stays.
+ * Adds this member's address to the metadata of the application's service registrations
+ * before they are registered. Entries that the application has set itself are preserved.
  */
 public final class Announcement implements SmartInitializingSingleton, ApplicationListener<InstancePreRegisteredEvent> {
 
@@ -26,21 +26,27 @@ public final class Announcement implements SmartInitializingSingleton, Applicati
     private final ObjectProvider<Registration> registrations;
 
     /**
-     * Announcement of a member.
-     * @param address where it listens
+     * Create an announcement.
+     * @param address supplies the address on which the member listens
      */
     public Announcement(Supplier<String> address, ObjectProvider<Registration> registrations) {
         this.address = address;
         this.registrations = registrations;
     }
 
-    /** Some registries hear of the application before its web server runs. */
+    /**
+     * Add the metadata early, because some registries register the application before its
+     * web server starts.
+     */
     @Override
     public void afterSingletonsInstantiated() {
         this.registrations.forEach(this::announce);
     }
 
-    /** Others have no metadata before. */
+    /**
+     * Add the metadata to registrations that have none until just before they are
+     * registered.
+     */
     @Override
     public void onApplicationEvent(InstancePreRegisteredEvent event) {
         announce(event.getRegistration());
@@ -52,11 +58,11 @@ public final class Announcement implements SmartInitializingSingleton, Applicati
             put(member, registration.getMetadata());
         }
         catch (UnsupportedOperationException ex) {
-            log.warn("the metadata of {} cannot be changed: no member finds this one through it, unless it is"
-                    + " configured to have {}", registration.getClass().getSimpleName(), member);
+            log.warn("The metadata of {} is read-only, so other members cannot discover this member through it."
+            + " Add these entries to its configuration: {}", registration.getClass().getSimpleName(), member);
         }
         catch (RuntimeException ex) {
-            log.debug("{} has no metadata yet", registration.getClass().getSimpleName(), ex);
+            log.debug("The metadata of {} is not available yet", registration.getClass().getSimpleName(), ex);
         }
     }
 

@@ -14,9 +14,9 @@ import io.processhub.Member;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Knows which instance of this service runs a child: that whose metadata tells of the
- * member that holds the active claim. Reads this member's view; resolves the names of
- * hosts where metadata has names, so addresses are better there.
+ * Finds the service instance that runs a child by matching the instances' metadata
+ * against the member that holds the active claim in this member's view. Host names in the
+ * metadata are resolved on each lookup, so IP addresses are preferable.
  */
 public final class ChildRoutes {
 
@@ -26,7 +26,7 @@ public final class ChildRoutes {
         this.hubs = List.copyOf(hubs);
     }
 
-    /** Those of the instances that run a child; all if it is not known of any. */
+    /** Return the instances that run the child, or all instances if none is known to. */
     public List<ServiceInstance> to(String child, List<ServiceInstance> instances) {
         return holder(child)
             .map((member) -> instances.stream().filter((instance) -> isAt(member.name(), instance)).toList())
@@ -59,7 +59,7 @@ public final class ChildRoutes {
             .isPresent();
     }
 
-    /** As members are named. */
+    /** Format an address as a member name. */
     private static String nameOf(InetSocketAddress address) {
         try {
             String host = InetAddress.getByName(address.getHostString()).getHostAddress();

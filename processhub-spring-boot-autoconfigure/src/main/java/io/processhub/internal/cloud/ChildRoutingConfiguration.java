@@ -12,8 +12,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Part of the context that Spring Cloud LoadBalancer makes for each service: routes by
- * child around whatever supplier this service has, ours or the application's.
+ * Configuration for the context that Spring Cloud LoadBalancer creates for each service.
+ * For this application's own service, it wraps the instance supplier, whether default or
+ * custom, in a {@link ChildRoutingSupplier}.
  */
 @Configuration(proxyBeanMethods = false)
 public class ChildRoutingConfiguration {

@@ -11,7 +11,10 @@ import org.slf4j.Logger;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Members are the instances of a service that say so in their metadata. */
+/**
+ * Discovers members as the instances of a service whose metadata contains a member
+ * address.
+ */
 public final class DiscoveredMembers implements MemberDirectory {
 
     private static final Logger log = EscapingLogger.of(DiscoveredMembers.class);
@@ -27,8 +30,9 @@ public final class DiscoveredMembers implements MemberDirectory {
     private volatile String lastWarning = "";
 
     /**
-     * Members among the instances of a service.
-     * @param registersItself whether this application tells a registry where it is
+     * Create a directory for the instances of a service.
+     * @param registersItself reports whether this application registers itself in a
+     * service registry
      */
     public DiscoveredMembers(DiscoveryClient client, String serviceId, BooleanSupplier registersItself) {
         this.client = client;
@@ -47,21 +51,24 @@ public final class DiscoveredMembers implements MemberDirectory {
             List<ServiceInstance> instances = this.client.getInstances(this.serviceId);
             this.known = instances.stream().flatMap((one) -> MemberMetadata.addressIn(one).stream()).toList();
             warn((this.known.isEmpty() && !instances.isEmpty())
-                    ? "has instances, but none says in its metadata on which " + MemberMetadata.PORT
-                            + " its member listens: it is found by nobody"
+                    ? "has instances, but none has the metadata entry " + MemberMetadata.PORT
+                    + ", so no members can be discovered"
                     : "");
         }
         catch (RuntimeException ex) {
-            log.debug("service '{}': not answered", this.serviceId, ex);
-            warn("is not told by the registry, members are looked for where they were before: " + ex);
+            log.debug("Failed to look up service '{}'", this.serviceId, ex);
+            warn("could not be looked up in the service registry; using the last known member addresses: " + ex);
         }
         return this.known;
     }
 
-    /** Once, as this is asked every few seconds. */
+    /**
+     * Log a warning only when it changes, because the registry is polled every few
+     * seconds.
+     */
     private void warn(String warning) {
         if (!warning.isEmpty() && !warning.equals(this.lastWarning)) {
-            log.warn("service '{}' {}", this.serviceId, warning);
+            log.warn("Service '{}' {}", this.serviceId, warning);
         }
         this.lastWarning = warning;
     }

@@ -10,8 +10,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Tells Eureka's client where the member listens. Its instance is a copy of what its
- * registration says, made when it is first asked for members: before this one listens.
+ * Adds this member's address to the Eureka client's instance info. Eureka copies that
+ * info from the registration at the first member lookup, which happens before this member
+ * listens, so updating the registration is not enough.
  */
 public final class EurekaAnnouncement implements SmartInitializingSingleton {
 
@@ -20,15 +21,15 @@ public final class EurekaAnnouncement implements SmartInitializingSingleton {
     private final ObjectProvider<ApplicationInfoManager> instances;
 
     /**
-     * Announcement of a member.
-     * @param address where it listens
+     * Create an announcement.
+     * @param address supplies the address on which the member listens
      */
     public EurekaAnnouncement(Supplier<String> address, ObjectProvider<ApplicationInfoManager> instances) {
         this.address = address;
         this.instances = instances;
     }
 
-    /** Before it registers. */
+    /** Add the metadata before the client registers. */
     @Override
     public void afterSingletonsInstantiated() {
         this.instances.forEach(this::announce);

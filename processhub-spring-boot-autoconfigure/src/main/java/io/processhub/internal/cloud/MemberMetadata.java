@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
-/** What an instance of a service tells of the member that it is. */
+/** Reads and writes a member's address in the metadata of a service instance. */
 final class MemberMetadata {
 
-    /** Port on which the member listens to the others. */
+    /** The key of the port on which the member listens for other members. */
     static final String PORT = "processhub.hazelcast.port";
 
-    /** Host on which it does; that of the instance if not set. */
+    /** The key of the member's host, which defaults to the host of the instance. */
     static final String HOST = "processhub.hazelcast.host";
 
     private static final String CONSUL = "org.springframework.cloud.consul.";
@@ -25,8 +25,8 @@ final class MemberMetadata {
     }
 
     /**
-     * Address on which the member listens, its host name not resolved; empty if the
-     * instance tells of no member, or nonsense.
+     * Return the member's unresolved address, or an empty result if the metadata is
+     * missing or invalid.
      */
     static Optional<InetSocketAddress> addressIn(ServiceInstance instance) {
         Map<String, String> metadata = instance.getMetadata();
@@ -53,8 +53,8 @@ final class MemberMetadata {
     }
 
     /**
-     * Metadata of a member.
-     * @param address where it listens, {@code host:port}
+     * Return the metadata for a member.
+     * @param address the member's address as {@code host:port}
      */
     static Map<String, String> of(String address) {
         int colon = address.lastIndexOf(':');
@@ -64,7 +64,9 @@ final class MemberMetadata {
         return metadata;
     }
 
-    /** Metadata of a member, as its registration may have it. */
+    /**
+     * Return the metadata for a member, with keys that the given registration accepts.
+     */
     static Map<String, String> of(String address, Registration registration) {
         Map<String, String> metadata = of(address);
         if (!isConsuls(registration.getClass())) {
@@ -75,7 +77,10 @@ final class MemberMetadata {
         return consuls;
     }
 
-    /** Consul refuses whoever registers with a dot in a key. */
+    /**
+     * Return whether the type is a Consul registration. Consul rejects metadata keys that
+     * contain dots.
+     */
     private static boolean isConsuls(@Nullable Class<?> type) {
         return type != null && (type.getName().startsWith(CONSUL) || isConsuls(type.getSuperclass()));
     }

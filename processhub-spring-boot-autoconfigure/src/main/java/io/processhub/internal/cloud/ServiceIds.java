@@ -2,13 +2,13 @@ package io.processhub.internal.cloud;
 
 import org.springframework.core.env.Environment;
 
-/** The name under which members of a cluster are registered. */
+/** Determines the service ID under which the members of a cluster are registered. */
 public final class ServiceIds {
 
     private ServiceIds() {
     }
 
-    /** What is configured, otherwise the name of the application. */
+    /** Return the configured service ID, which defaults to the application name. */
     public static String own(Environment environment) {
         String name = environment.getProperty("spring.application.name", "application");
         return environment.getProperty("processhub.cluster.join.service-id", name).strip();

@@ -11,13 +11,13 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 
 /**
- * Counts the children of this member, all kinds at once, at most once a second however
- * many ask. Without a quorum, or when the hub does not run, only those that do not stop.
- * May be used from any thread.
+ * Counts this member's children by type, state and role. One scan computes all counts,
+ * which are cached for a second. While the member has no quorum or the hub is not
+ * running, only stuck children are counted. This class is thread-safe.
  */
 final class ChildCounts {
 
-    /** Stands for types that this member does not know. */
+    /** The tag value for child types that this member does not know. */
     static final String UNKNOWN = "unknown";
 
     private static final long VALID = Duration.ofSeconds(1).toNanos();
@@ -30,7 +30,7 @@ final class ChildCounts {
 
     private long countedAt = System.nanoTime() - VALID;
 
-    /** Kind of a child. */
+    /** The combination of tags by which children are counted. */
     record Kind(String type, Claim.State state, Role role) {
     }
 

@@ -32,14 +32,13 @@ import io.processhub.internal.state.CheckpointCounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Meters of one hub on this member, each tagged with {@code hub}. Children are tagged
- * with their type, never with their id.
- *
+ * Binds the meters of one hub on this member, each tagged with {@code hub}. Meters are
+ * tagged with a child's type but never with its ID.
  * <p>
- * <b>A meter is added</b> in one of the {@code bind} methods. One that counts events also
- * needs a {@code hear} method here, and a listener for that kind of event in
- * {@link MeteredHubs}, which only hands it on. The table of all meters is in
- * {@code docs/operations.md}, and {@code HubMetersTest} compares.
+ * To add a meter, register it in one of the {@code bind} methods. A meter that counts
+ * events also needs a {@link #hear} overload here and a listener in {@link MeteredHubs}
+ * that forwards the event. Add the meter to the table in {@code docs/operations.md},
+ * which {@code HubMetersTest} checks.
  */
 public final class HubMeters implements MeterBinder {
 
@@ -63,9 +62,9 @@ public final class HubMeters implements MeterBinder {
             ProcessHubEvent.HandoverOutcome.class);
 
     /**
-     * Meters that count from now on.
-     * @param types child types that this member knows; others are counted as
-     * {@code unknown}
+     * Create the meters of a hub.
+     * @param types the child types that this member knows; others are counted as {@code
+     * unknown}
      */
     public HubMeters(String hubId, LocalHub hub, List<String> types) {
         this.hubId = hubId;
@@ -79,7 +78,7 @@ public final class HubMeters implements MeterBinder {
         }
     }
 
-    /** Counts events, which {@link MeteredHubs} hands on. */
+    /** Count an event that {@link MeteredHubs} has forwarded. */
     void hear(ProcessHubEvent.ChildTakenOver event) {
         this.takeovers.increment();
     }
@@ -125,11 +124,11 @@ public final class HubMeters implements MeterBinder {
     }
 
     private void bindCluster(MeterRegistry registry, Tags tags) {
-        gauge("processhub.members", (hub) -> hub.members().size(), "Members that this one sees, itself included")
+        gauge("processhub.members", (hub) -> hub.members().size(), "Members visible to this member, including itself")
             .tags(tags)
             .register(registry);
         gauge("processhub.members.required", (hub) -> hub.quorum().required(),
-                "Voting members that must be together; 0 if every side of a split runs on")
+                "Voters required for a quorum; 0 if no quorum is required")
             .tags(tags)
             .register(registry);
         gauge("processhub.quorum", (hub) -> (hub.isAlive() && hub.quorum().held()) ? 1 : 0,
@@ -137,12 +136,12 @@ public final class HubMeters implements MeterBinder {
             .tags(tags)
             .register(registry);
         gauge("processhub.arbiter", (hub) -> arbiter(hub.vitals()),
-                "1 if the database that has the casting vote answers this member, 0 if not")
+                "1 if this member can reach the arbiter database, 0 if not")
             .tags(tags)
             .register(registry);
         gauge("processhub.registry.size", (hub) -> registry(hub).size(), "Children on all members").tags(tags)
             .register(registry);
-        gauge("processhub.registry.pending", (hub) -> pending(registry(hub)), "Children that no member may run now")
+        gauge("processhub.registry.pending", (hub) -> pending(registry(hub)), "Children that no member is currently eligible to run")
             .tags(tags)
             .register(registry);
     }
@@ -154,7 +153,7 @@ public final class HubMeters implements MeterBinder {
             .register(registry);
         for (String step : Vitals.STALL_STEPS) {
             gauge("processhub.children.stalled", (hub) -> hub.vitals().stalled().getOrDefault(step, 0),
-                    "Children that should run and have not for 30 seconds")
+                    "Children that should be running but have been stalled for 30 seconds")
                 .tags(tags.and("step", step))
                 .register(registry);
         }
@@ -163,24 +162,24 @@ public final class HubMeters implements MeterBinder {
             .tags(tags)
             .register(registry);
         counter("processhub.registry.repairs", this.hub, (hub) -> hub.vitals().repairs(),
-                "Rows that differed between this member and the registry map, and were mended")
+                "Records that differed between this member's view and the registry map and were repaired")
             .tags(tags)
             .register(registry);
         counter("processhub.takeover", this.takeovers, LongAdder::sum,
-                "Children of lost members that this one has taken over")
+                "Children that this member has taken over from lost members")
             .tags(tags)
             .register(registry);
         counter("processhub.conflicts", this.conflicts, LongAdder::sum,
-                "Children stopped here because another claim is valid")
+                "Children stopped on this member because another claim is valid")
             .tags(tags)
             .register(registry);
         time("processhub.loop.lag", (hub) -> hub.vitals().loopLag(),
-                "Longest time lately until the hub took note of something")
+                "Longest recent delay before the hub processed an event")
             .tags(tags)
             .register(registry);
         if (this.hub.vitals().leaseRemaining() != null) {
             time("processhub.lease.remaining", (hub) -> hub.vitals().leaseRemaining(),
-                    "How long children may still run unconfirmed")
+                    "Time for which children may continue to run without a lease renewal")
                 .tags(tags)
                 .register(registry);
         }
@@ -189,10 +188,10 @@ public final class HubMeters implements MeterBinder {
     private void bindStates(MeterRegistry registry, Tags tags) {
         this.handovers.forEach((outcome,
                 count) -> counter("processhub.handover", count, LongAdder::sum,
-                        "Children of this member whose state was to move with them")
+                        "State handovers attempted for children of this member")
                     .tags(tags.and("outcome", name(outcome)))
                     .register(registry));
-        counter("processhub.handover.size", this.handedOver, LongAdder::sum, "States that have moved with children")
+        counter("processhub.handover.size", this.handedOver, LongAdder::sum, "Total size of the states handed over")
             .tags(tags)
             .baseUnit("bytes")
             .register(registry);
@@ -205,28 +204,30 @@ public final class HubMeters implements MeterBinder {
     private void checkpoints(MeterRegistry registry, Tags tags, String outcome,
             ToDoubleFunction<CheckpointCounts> count) {
         counter("processhub.checkpoints", this.hub, (hub) -> count.applyAsDouble(hub.checkpoints()),
-                "States of this member's children on their way to the store")
+                "Checkpoints of this member's children")
             .tags(tags.and("outcome", outcome))
             .register(registry);
     }
 
     private void bindType(MeterRegistry registry, Tags tags, String type, LongAdder count) {
         counter("processhub.child.restarts", count, LongAdder::sum,
-                "Children of this member started again after an incarnation ended")
+                "Restarts of children on this member")
             .tags(tags)
             .register(registry);
         for (Claim.State state : Claim.State.values()) {
             for (Role role : Role.values()) {
                 ChildCounts.Kind kind = new ChildCounts.Kind(type, state, role);
                 Gauge.builder("processhub.children", this.counts, (counted) -> counted.count(kind))
-                    .description("Children that this member holds a claim for")
+                    .description("Children for which this member holds a claim")
                     .tags(tags.and("state", name(state), "role", name(role)))
                     .register(registry);
             }
         }
     }
 
-    /** Another one after each start of the hub. */
+    /**
+     * Look the registry up on each use, because every start of the hub creates a new one.
+     */
     private static Hub.Registry registry(Hub hub) {
         return hub.registry();
     }
@@ -256,7 +257,8 @@ public final class HubMeters implements MeterBinder {
     }
 
     /**
-     * Who was stopped or drained on purpose sees nothing any more, and must alarm nobody.
+     * Build a gauge that reports {@code NaN} while the hub is deliberately stopped or
+     * drained, so that it triggers no alert.
      */
     private Gauge.Builder<LocalHub> gauge(String name, ToDoubleFunction<LocalHub> value, String description) {
         return Gauge
@@ -279,7 +281,7 @@ public final class HubMeters implements MeterBinder {
         return (duration == null) ? Double.NaN : duration.toNanos();
     }
 
-    /** Reads a duration that may not be there. */
+    /** Reads an optional duration from the hub. */
     private interface Read {
 
         @Nullable Duration of(LocalHub hub);

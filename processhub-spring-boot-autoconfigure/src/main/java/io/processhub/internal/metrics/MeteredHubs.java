@@ -14,7 +14,7 @@ import io.processhub.internal.hub.HubParts;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.EventListener;
 
-/** Meters of all hubs of an application. */
+/** Binds the meters of all hubs of an application and forwards events to them. */
 public final class MeteredHubs implements MeterBinder {
 
     private final Map<String, HubMeters> hubs = new LinkedHashMap<>();
@@ -30,8 +30,8 @@ public final class MeteredHubs implements MeterBinder {
     }
 
     /**
-     * Names each kind of event: whoever listens to all of them makes the hub tell of
-     * every change of the registry.
+     * Each event type has its own listener, because a listener for all events would make
+     * the hub publish every registry change.
      */
     @EventListener
     void takenOver(PayloadApplicationEvent<ProcessHubEvent.ChildTakenOver> event) {
@@ -63,7 +63,10 @@ public final class MeteredHubs implements MeterBinder {
         count(event, HubMeters::hear);
     }
 
-    /** Events of several hubs say by their source where they come from. */
+    /**
+     * Forward an event to its hub's meters. With several hubs, the event's source is the
+     * hub ID.
+     */
     private <E> void count(PayloadApplicationEvent<E> event, BiConsumer<HubMeters, E> counting) {
         Collection<HubMeters> all = this.hubs.values();
         HubMeters meters = (all.size() == 1) ? all.iterator().next() : this.hubs.get(event.getSource().toString());

@@ -9,12 +9,15 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
 
 /**
- * Counts the children that came to this member by plan, and how long they ran nowhere.
- * Safe for use by several threads.
+ * Counts the planned moves to this member and the time for which the moved children were
+ * not running. This class is thread-safe.
  */
 final class MoveTimes {
 
-    /** One that was stopped on its way never arrives. */
+    /**
+     * Bounds the pending moves, because a child that is stopped during its move never
+     * starts.
+     */
     private static final int MOST_UNDER_WAY = 10_000;
 
     private final Map<ChildKey, Departure> underWay = new LinkedHashMap<>() {
@@ -54,7 +57,7 @@ final class MoveTimes {
     FunctionTimer.Builder<MoveTimes> timer() {
         return FunctionTimer
             .builder("processhub.migration", this, MoveTimes::arrived, MoveTimes::nanos, TimeUnit.NANOSECONDS)
-            .description("Children that came to this member by plan: from their new claim until they run");
+            .description("Planned moves to this member, timed from the new claim until the child runs");
     }
 
 }

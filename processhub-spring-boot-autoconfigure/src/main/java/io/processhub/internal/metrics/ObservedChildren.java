@@ -16,12 +16,17 @@ import io.processhub.internal.child.ChildObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes observations of what happens to children: {@code processhub.child.start}, from
- * the call for the bean until it is built; {@code processhub.child.stop}, from the
- * interrupt until the thread has ended; {@code processhub.message.send}, from a call
- * until its answer; and {@code processhub.message.handle}, while a child carries it out,
- * in the same trace, on whichever member. Ids of children and names of methods are
- * high-cardinality values, so they are in traces and not in meters.
+ * Records Micrometer observations for children:
+ * <ul>
+ * <li>{@code processhub.child.start}, from the request for the bean until it has been
+ * created.</li>
+ * <li>{@code processhub.child.stop}, from the interrupt until the thread has ended.</li>
+ * <li>{@code processhub.message.send}, from a call until its response.</li>
+ * <li>{@code processhub.message.handle}, while the child executes a call. It belongs to
+ * the caller's trace, even on another member.</li>
+ * </ul>
+ * Child IDs and method names are high-cardinality values, so they appear in traces but
+ * not in meters.
  */
 public final class ObservedChildren implements ChildObserver {
 
@@ -30,8 +35,9 @@ public final class ObservedChildren implements ChildObserver {
     private final Supplier<ObservationRegistry> registry;
 
     /**
-     * Observes children of all hubs.
-     * @param registry asked for at each step, so that a hub does not bring it up early
+     * Create an observer for the children of all hubs.
+     * @param registry supplies the registry lazily, so that a hub does not initialize it
+     * early
      */
     public ObservedChildren(Supplier<ObservationRegistry> registry) {
         this.registry = registry;
@@ -71,17 +77,20 @@ public final class ObservedChildren implements ChildObserver {
         return begin(called(observation, method), "handle " + spec.type(), hubId, spec.key(), spec.type(), true);
     }
 
-    /** Methods of interfaces travel as {@code package.Type#method(…)}. */
+    /**
+     * Add the method name, which has the form {@code package.Type#method(…)} for an
+     * interface method.
+     */
     private static Observation called(Observation observation, String method) {
         return observation.isNoop() ? observation
                 : observation.highCardinalityKeyValue("method", method.isEmpty() ? RECEIVE : method);
     }
 
     /**
-     * Begins an observation, unless nobody wants it.
-     * @param type of the child; null if it is not told
-     * @param scoped whether it ends on this thread, so that what happens on it meanwhile
-     * is part of it
+     * Start an observation, or return {@code null} if it is a no-op.
+     * @param type the child type, or {@code null} to omit the tag
+     * @param scoped whether to open a scope, which requires the observation to end on
+     * this thread
      */
     private static @Nullable Ending begin(Observation observation, String name, String hubId, ChildKey child,
             @Nullable String type, boolean scoped) {

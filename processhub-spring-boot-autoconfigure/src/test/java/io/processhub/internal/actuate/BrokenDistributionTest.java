@@ -54,8 +54,8 @@ class BrokenDistributionTest {
             WebMember.Answer child = member.get("/processhub/default/child?id=child");
             WebMember.Answer ring = member.get("/processhub/default/ring");
             broken = false;
-            assertThat(child.body().path("why").asString()).contains("fails (java.lang.IllegalStateException: no idea)",
-                    "It is on " + member.id());
+            assertThat(child.body().path("why").asString()).contains("failed (java.lang.IllegalStateException: no idea)",
+                    "The child is on " + member.id());
             assertThat(ring.list("members")).hasSize(1);
         }
     }

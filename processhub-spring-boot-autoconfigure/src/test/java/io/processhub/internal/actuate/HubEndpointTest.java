@@ -83,8 +83,8 @@ class HubEndpointTest {
         JsonNode child = CLUSTER.readOnly().get(HUB + "/child?id=" + encoded("EUR/USD #1")).body();
         String holder = child.at("/replicas/0/member").asString();
         assertThat(child.at("/owners/0").asString()).isEqualTo(holder);
-        assertThat(child.path("why").asString()).isEqualTo("It is on " + holder
-                + " because consistent-hashing names that member its owner, of 3 that take children.");
+        assertThat(child.path("why").asString()).isEqualTo("The child is on " + holder
+                + " because consistent-hashing selects that member as its owner (members accepting children: 3).");
         assertThat(child.at("/replicas/0/state").asString()).isEqualTo("RUNNING");
         assertThat(child.path("epoch").asLong()).isPositive();
         JsonNode parked = CLUSTER.readOnly().get(HUB + "/child?id=parked").body();
@@ -146,18 +146,18 @@ class HubEndpointTest {
                     400 | /default/children?limit=many    | limit: many (expected: 1 to 1000)
                     400 | /default/children?state=runing  | state: runing (expected: one of [STARTING, RUNNING, RESTARTING, FAILED, STUCK, PENDING]); did you mean 'RUNNING'?
                     400 | /default/children?member=nobody | member: nobody (expected: boot id (with %23 for #) or address of one of [
-                    400 | /default/child                  | id: not set (expected: the name of a child)
+                    400 | /default/child                  | id: not set (expected: the ID of a child)
                     404 | /default/child?id=nobody        | there is no child 'nobody'
                     400 | /default/plan                   | plan: 0 changes (expected: one of join=host:port
                     400 | /default/plan?join=a&leave=b    | plan: 2 changes (expected: one of join=host:port
                     400 | /default/plan?leave=nobody      | leave: nobody (expected: boot id (with %23 for #) or address of one of [
-                    400 | /default/plan?join=a:1&weight=x   | weight: x (expected: a number more than 0, at most 1000)
+                    400 | /default/plan?join=a:1&weight=x   | weight: x (expected: a number greater than 0, at most 1000)
                     400 | /default/plan?join=a:1&weight=0   | weight: 0.0 (expected: more than 0, at most 1000)
                     400 | /default/plan?join=abc          | join: abc (expected: the address of a member, host:port)
-                    400 | /default/children?limt=5        | limt: no such parameter here (expected: after, limit, member, state, tag); did you mean 'limit'?
-                    400 | /default/children?id=c00001     | id: no such parameter here
-                    400 | /default/members?limit=1        | limit: no such parameter here (expected: none)
-                    400 | ?hub=default                    | hub: no such parameter here
+                    400 | /default/children?limt=5        | limt: unknown parameter (expected: after, limit, member, state, tag); did you mean 'limit'?
+                    400 | /default/children?id=c00001     | id: unknown parameter
+                    400 | /default/members?limit=1        | limit: unknown parameter (expected: none)
+                    400 | ?hub=default                    | hub: unknown parameter
                     404 | /defualt                        | hub: defualt (expected: one of [default]); did you mean 'default'?
                     404 | /default/chidren                | did you mean 'children'?
                     """)
@@ -215,7 +215,7 @@ class HubEndpointTest {
         assertThat(ids(member.get(HUB + "/children?state=stuck"))).containsExactly("stubborn");
         JsonNode child = member.get(HUB + "/child?id=stubborn").body();
         assertThat(child.at("/replicas/0/state").asString()).isEqualTo("STUCK");
-        assertThat(child.path("why").asString()).startsWith("It was stopped, and still runs on 127.0.0.1:");
+        assertThat(child.path("why").asString()).startsWith("The child was stopped but is still running on 127.0.0.1:");
         assertThat(ids(member.get(HUB + "/children?after=stubbor&limit=1"))).containsExactly("stubborn");
     }
 

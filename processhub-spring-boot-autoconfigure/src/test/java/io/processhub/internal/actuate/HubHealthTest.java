@@ -128,7 +128,7 @@ class HubHealthTest {
             HubHealthIndicator indicator = indicator(context);
             await().untilAsserted(() -> assertThat(indicator.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE));
             assertThat(indicator.health().getDetails())
-                .containsEntry("reason", "1 of the 1 children of this member fail again and again")
+                .containsEntry("reason", "1 of 1 children on this member are parked or failing repeatedly")
                 .hasEntrySatisfying("restarting", (restarting) -> assertThat(restarting).asString()
                     .contains("count=1", "children=[a]", "no such market"));
             assertThat(new HubHealthIndicator(context.getBean(Hub.class), context.getBean(HubLifecycle.class)).health()

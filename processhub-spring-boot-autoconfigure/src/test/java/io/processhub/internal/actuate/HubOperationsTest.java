@@ -74,18 +74,18 @@ class HubOperationsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`',
             textBlock = """
-                    400 | stop               | {}                 | id: not set (expected: the name of a child)
+                    400 | stop               | {}                 | id: not set (expected: the ID of a child)
                     400 | reset-cluster-size | {}                 | members: not set (expected: 1 or more)
                     400 | reset-cluster-size | {"members": "two"} | members: two (expected: 1 or more)
                     400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)
-                    400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, as many as are seen here
+                    400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, the number of visible members
                     400 | drain              | {"member": "x"}    | member: x (expected: boot id
-                    400 | stop               | {"ids": "a"}       | ids: no such parameter here (expected: id); did you mean 'id'?
+                    400 | stop               | {"ids": "a"}       | ids: unknown parameter (expected: id); did you mean 'id'?
                     400 | start              | {"id": "a"}        | type: not set (expected: a child type)
                     400 | start              | {"id": "a", "type": "idel"} | idel
                     400 | start              | {"id": "a", "type": "idle", "args": "{"} | a
                     409 | start              | {"id": "c00001", "type": "doomed"} | already exists
-                    400 | weight             | {}                 | weight: not set (expected: a number more than 0, at most 1000)
+                    400 | weight             | {}                 | weight: not set (expected: a number greater than 0, at most 1000)
                     400 | weight             | {"weight": 0}      | weight: 0.0 (expected: more than 0, at most 1000)
                     404 | restrat            | {"id": "parked"}   | did you mean 'restart'?
                     400 | move               | {"id": "c00001"}   | member: not set (expected: boot id
@@ -104,22 +104,22 @@ class HubOperationsTest {
         Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.type()).startsWith("application/problem+json");
-        assertThat(answer.detail()).startsWith("body: no JSON that is understood here: ");
+        assertThat(answer.detail()).startsWith("body: invalid JSON: ");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ["parked"]               | body: a list (expected: an object, such as {"id": "a"})
-            "parked"                 | body: a text (expected: an object
-            ""                       | body: an empty text (expected: an object
+            ["parked"]               | body: an array (expected: an object, such as {"id": "a"})
+            "parked"                 | body: a string (expected: an object
+            ""                       | body: an empty string (expected: an object
             5                        | body: a number (expected: an object
-            true                     | body: true or false (expected: an object
-            ` `                      | body: nothing in it (expected: an object
-            null                     | id: not set (expected: the name of a child)
-            ``                       | id: not set (expected: the name of a child)
-            {"id": null}             | id: not set (expected: the name of a child)
-            {"id": {"name": "a"}}    | id: an object (expected: text in quotes)
-            {"id": ["parked"]}       | id: a list (expected: text in quotes)
+            true                     | body: a boolean (expected: an object
+            ` `                      | body: no content (expected: an object
+            null                     | id: not set (expected: the ID of a child)
+            ``                       | id: not set (expected: the ID of a child)
+            {"id": null}             | id: not set (expected: the ID of a child)
+            {"id": {"name": "a"}}    | id: an object (expected: a string)
+            {"id": ["parked"]}       | id: an array (expected: a string)
             """)
     void jsonOfAnotherShapeIsToldInPlainWords(String body, String detail) {
         Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
@@ -143,7 +143,7 @@ class HubOperationsTest {
             .isEqualTo(target);
         await().untilAsserted(
                 () -> assertThat(CLUSTER.readOnly().get(HUB + "/child?id=c00001").body().path("why").asString())
-                    .contains("It is on " + target, "although it belongs to " + holder, "it was moved here by hand",
+                    .contains("The child is on " + target, "assigns it to " + holder, "it was moved away manually",
                             "after a rebalance"));
         Answer again = move("c00001", target);
         assertThat(again.status()).isEqualTo(409);

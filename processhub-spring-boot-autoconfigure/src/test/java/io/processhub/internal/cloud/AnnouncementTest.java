@@ -109,7 +109,7 @@ class AnnouncementTest {
             .withBean(Registration.class, () -> new TestRegistration("feeds", Map.of()))
             .run((context) -> {
                 assertThat(context).hasNotFailed();
-                assertThat(output).contains("the metadata of TestRegistration cannot be changed",
+                assertThat(output).contains("The metadata of TestRegistration is read-only",
                         "processhub.hazelcast.port=" + port(context));
             });
     }

@@ -49,8 +49,8 @@ class DiscoveredMembersTest {
     void aPortThatIsNoneIsNoMember(String port, CapturedOutput output) {
         this.registry.add(Map.of("processhub.hazelcast.port", port));
         assertThat(this.members.members()).isEmpty();
-        assertThat(output).contains("service 'feeds' has instances, but none says in its metadata on which"
-                + " processhub.hazelcast.port its member listens");
+        assertThat(output).contains("Service 'feeds' has instances, but none has the metadata entry"
+                + " processhub.hazelcast.port, so no members can be discovered");
     }
 
     @Test
@@ -68,14 +68,14 @@ class DiscoveredMembersTest {
         assertThat(log.list).filteredOn((line) -> line.getLevel() == Level.WARN)
             .singleElement()
             .satisfies((line) -> assertThat(line.getFormattedMessage())
-                .startsWith("service 'feeds' is not told by the registry"));
+                .startsWith("Service 'feeds' could not be looked up in the service registry"));
     }
 
     @Test
     void anEmptyServiceIsNothingToReport(CapturedOutput output) {
         assertThat(this.members.members()).isEmpty();
         assertThat(this.members.listsThisApplication()).isFalse();
-        assertThat(output).doesNotContain("service 'feeds'");
+        assertThat(output).doesNotContainIgnoringCase("service 'feeds'");
     }
 
     /** A client whose registry the test fills and stops. */

@@ -101,8 +101,8 @@ class DistributedHubsTest {
             TestMember member = hubs.join();
             StartResult none = member.template.startAll(idle(0, 1)).get(30, TimeUnit.SECONDS);
             assertThat(none.errors()).extracting(ChildError::message)
-                .containsExactly("child 'c0': no mapping (expected: the names of its members,"
-                        + " by StartOptions.mapping or ChildSpec.boundTo)");
+                .containsExactly("child 'c0': no mapping (expected: member names,"
+                        + " set with StartOptions.mapping or ChildSpec.boundTo)");
             StartResult other = member.template
                 .startAll(idle(0, 2), StartOptions.defaults().mapping("c1", List.of("nowhere:1")))
                 .get(30, TimeUnit.SECONDS);
