@@ -145,13 +145,13 @@ class ClusterTestKitTest {
             TestMember first = cluster.members().getFirst();
             long moved = before.values().stream().filter(first::equals).count();
             cluster.leave(first);
-            assertThat(Pattern.compile("(\\d+) of its children run on 127").matcher(output).results())
+            assertThat(Pattern.compile("(\\d+) children moved to 127").matcher(output).results())
                 .extracting((part) -> Long.valueOf(part.group(1)))
                 .satisfies((parts) -> assertThat(parts.stream().mapToLong(Long::longValue).sum()).isEqualTo(moved));
             cluster.leave(cluster.members().getFirst());
             cluster.leave(cluster.members().getFirst());
         }
-        assertThat(output).contains("30 of its children run nowhere now")
+        assertThat(output).contains("30 children were not handed over because no other member could accept them")
             .doesNotContain(" WARN ")
             .doesNotContain(" ERROR ");
     }

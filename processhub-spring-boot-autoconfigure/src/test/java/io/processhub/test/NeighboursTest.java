@@ -89,7 +89,7 @@ class NeighboursTest {
     void aStartThatWaitsEndsWhenItIsToldTo() throws Exception {
         Path log = start(LiveApplication.class, "--processhub.cluster.join.min-members=2",
                 "--processhub.cluster.join.max-wait=10m");
-        awaitLine(log, "children wait until 2 members are together");
+        awaitLine(log, "Waiting for 2 members before starting children");
         Process waiting = this.started.getFirst();
         waiting.destroy();
         assertThat(waiting.waitFor(20, TimeUnit.SECONDS)).isTrue();

@@ -35,7 +35,8 @@ class IncidentIT {
     private static final String HUB = "/actuator/processhub/uptime-monitor/";
 
     /** Children that run elsewhere by now, or again. */
-    private static final Pattern RUNNING = Pattern.compile("Children (?:moved from|are running again on) .*: \\d+ \\[(.*)]");
+    private static final Pattern RUNNING = Pattern
+        .compile("Children (?:moved from|are running again on) .*: \\d+ \\[(.*)]");
 
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\S+T\\S+");
 
@@ -85,11 +86,11 @@ class IncidentIT {
         Set<String> its = callsOf(trial, List.of(killed));
         begin("kill -9 of " + killed);
         trial.kill(List.of(2));
-        awaitLine(trial, "member " + killed + " is gone");
+        awaitLine(trial, "Member " + killed + " was lost");
         awaitRunning(trial, its);
         begin("another one in its place");
         trial.replace(List.of(2));
-        awaitLine(trial, "member " + id(trial, 2) + " joined");
+        awaitLine(trial, "Member " + id(trial, 2) + " joined");
         awaitWhole(trial.cluster);
     }
 
@@ -98,19 +99,19 @@ class IncidentIT {
         Set<String> its = callsOf(trial, fewer);
         begin("the network is split, alone are " + fewer);
         trial.split(Refusal.DROP, List.of(List.of(0, 1, 2), List.of(3, 4)));
-        awaitLine(trial, "no quorum, ");
-        fewer.forEach((member) -> awaitLine(trial, "member " + member + " is gone"));
+        awaitLine(trial, "Quorum lost: ");
+        fewer.forEach((member) -> awaitLine(trial, "Member " + member + " was lost"));
         awaitRunning(trial, its);
         begin("it is whole again");
         trial.heal();
-        awaitLine(trial, ": quorum, ");
+        awaitLine(trial, ": Quorum reached: ");
         awaitWhole(trial.cluster);
     }
 
     private void park(Trial trial) {
         begin("start of a child that fails");
         ask(trial, 0, "start", "{\"id\": \"orders\", \"type\": \"order-import\"}");
-        awaitLine(trial, "child orders stays down, ");
+        awaitLine(trial, "Child orders is parked");
     }
 
     private void drain(Trial trial) {
@@ -118,9 +119,9 @@ class IncidentIT {
         Set<String> its = callsOf(trial, List.of(drained));
         begin("drain of " + drained);
         ask(trial, 0, "drain", "{\"member\": \"" + drained + "\"}");
-        awaitLine(trial, "drain " + drained + ", as asked at the endpoint by anonymous");
-        awaitLine(trial, "member " + drained + " left");
-        awaitLine(trial, "drained, ");
+        awaitLine(trial, "drain " + drained + " from endpoint user anonymous");
+        awaitLine(trial, "Member " + drained + " left");
+        awaitLine(trial, "Drained this member");
         awaitRunning(trial, its);
     }
 
@@ -128,10 +129,10 @@ class IncidentIT {
     private void reset(Trial trial) throws Exception {
         begin("kill -9 of " + id(trial, 0) + " and " + id(trial, 2));
         trial.kill(List.of(0, 2));
-        awaitLine(trial, "no quorum, ");
+        awaitLine(trial, "Quorum lost: ");
         begin("there are two members from now on");
         ask(trial, 3, "reset-cluster-size", "{\"members\": 2}");
-        awaitLine(trial, "the cluster has 2 members from now on, as asked at the endpoint by anonymous");
+        awaitLine(trial, "reset the cluster size to 2 from endpoint user anonymous");
         awaitRunning(trial, trial.cluster.monitors);
     }
 

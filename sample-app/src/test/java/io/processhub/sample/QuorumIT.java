@@ -77,7 +77,7 @@ class QuorumIT {
                     results.store(ChildKey.of(id), Objects.requireNonNull(epochs.get(id)), lateResult()))
                 .isFalse()));
             cluster.awaitMembers(3);
-            assertThat(frozen.jvm().log()).contains("this member did not run for ");
+            assertThat(frozen.jvm().log()).contains("This member did not run for ");
             awaitSpread(cluster, monitors, 3);
             assertThat(calls(target.calls()))
                 .filteredOn((call) -> call.member().equals(frozen.id())

@@ -27,8 +27,9 @@ import io.processhub.internal.registry.Scoreboard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the strategies, which may be the application's own: one that throws, or answers
- * nonsense, is reported and harms nothing but the operation that needs its answer.
+ * The coordinator's access to the distribution, redundancy and migration strategies. Each
+ * call goes through a {@link StrategyGuard}, and invalid results are corrected. If a
+ * strategy fails, durations fall back to the retry delay unless noted otherwise.
  */
 final class StrategyCalls {
 
@@ -63,7 +64,7 @@ final class StrategyCalls {
         this.migrationGuard = new StrategyGuard("migration", member.outbox());
     }
 
-    /** Replicas of each child, 1 if the strategy does not know. */
+    /** Return the number of replicas of each child, or 1 if the strategy fails. */
     int copies() {
         int members = this.member.directory().members().size();
         return Math.max(1, this.redundancyGuard.ask(() -> this.owners.get().redundancy().copies(members), 1));
@@ -73,35 +74,37 @@ final class StrategyCalls {
         return this.redundancyGuard.ask(() -> this.owners.get().redundancy().role(owner), Role.ACTIVE);
     }
 
-    /** Whether at most one replica may be active; so if the strategy does not know. */
+    /** Return whether at most one replica may be active; true if the strategy fails. */
     boolean hasOneActive() {
         return this.redundancyGuard.ask(() -> this.owners.get().redundancy().hasOneActive(), true);
     }
 
     /**
-     * Owners of children: of those who may own some, each once; null if the strategy
-     * fails, which is not the same as that there are none.
+     * Return the owners of the children, without duplicates or ineligible members.
+     * Returns {@code null} if the strategy fails, which differs from a child having no
+     * owner.
      */
     @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs) {
         return owners(specs, placements(this.member.directory().up()));
     }
 
-    /** The same if this member took none. */
+    /** Return the owners that the children would have without this member. */
     @Nullable Map<ChildKey, List<Member>> ownersBesideThis(Collection<ChildSpec> specs) {
         MemberId self = this.member.self();
         return owners(specs,
                 placements(this.member.directory().up().stream().filter((other) -> !other.id().equals(self)).toList()));
     }
 
-    /** What is answered for a child that has no owner. */
+    /** Return the error for a child that has no owner. */
     ChildError noOwner(ChildKey key) {
         return new ChildError.Refused(key,
-                this.member.directory().up().isEmpty()
-                        ? "no member takes children at the moment; try again when one is up"
-                        : "the distribution strategy names no member for it");
+                this.member.directory().up().isEmpty() ? "no member currently accepts children; retry when one is up"
+                        : "the distribution strategy selected no member for it");
     }
 
-    /** The same if the strategy has failed. */
+    /**
+     * Return the error for a child whose owner is unknown because the strategy failed.
+     */
     static ChildError unknownOwner(ChildKey key) {
         return new ChildError.Refused(key, "the distribution strategy failed, so it has no owner; see the log");
     }
@@ -115,17 +118,19 @@ final class StrategyCalls {
                 context.members(), context.copies()));
     }
 
-    /** Whether this member starts what it is asked to start, if it can. */
+    /**
+     * Return whether the member that receives a start request runs the child, if it can.
+     */
     boolean trustsCaller() {
         return this.distributionGuard.ask(() -> this.owners.get().distribution().trustsCaller(), false);
     }
 
-    /** Whether owners depend on how busy members are. */
+    /** Return whether ownership depends on the load of the members. */
     boolean heedsLoad() {
         return this.distributionGuard.ask(() -> this.owners.get().distribution().loadSampling() != null, false);
     }
 
-    /** Children that must not be started, and why; none if the strategy fails. */
+    /** Return the children to reject and the reasons; none if the strategy fails. */
     Map<ChildKey, String> refusals(Collection<ChildSpec> specs) {
         DistributionContext context = placements(this.member.directory().up());
         return this.distributionGuard.ask(() -> this.owners.get().distribution().refusals(specs, context), Map.of());
@@ -154,7 +159,7 @@ final class StrategyCalls {
         return known;
     }
 
-    /** How many children may begin to move, none if the strategy does not know. */
+    /** Return how many children may begin to move; none if the strategy fails. */
     int admit(int moving, int waiting, boolean leaving) {
         if (waiting == 0) {
             return 0;
@@ -165,37 +170,37 @@ final class StrategyCalls {
         return Math.clamp(admitted, 0, waiting);
     }
 
-    /** Whether children move hot, cold if the strategy does not know. */
+    /** Return whether children move by hot swap; false if the strategy fails. */
     boolean isHot() {
         return this.migrationGuard.ask(this.migration::isHot, false);
     }
 
-    /** Whether children that move hot hand their state over. */
+    /** Return whether a hot swap hands over the child's state. */
     boolean handsOver() {
         return this.migrationGuard.ask(this.migration::handsOver, false);
     }
 
-    /** Longest time a child goes on beside its successor. */
+    /** Return how long the old instance of a child may run beside the new one. */
     Duration retention() {
         return this.migrationGuard.time(this.migration::retention, this.retryDelay);
     }
 
-    /** How long the new owner of a child may take to build its bean. */
+    /** Return how long the new owner may take to create the child's bean. */
     Duration migrationTimeout() {
         return this.migrationGuard.time(this.migration::timeout, this.retryDelay);
     }
 
-    /** Time between two attempts to move a child that could not move. */
+    /** Return the delay before a failed move is retried. */
     Duration moveRetryInterval() {
         return this.migrationGuard.time(this.migration::retryInterval, this.retryDelay);
     }
 
-    /** How long a child may ask for time, not at all if the strategy does not know. */
+    /** Return how long a child may defer its move; zero if the strategy fails. */
     Duration maxDeferTime() {
         return this.migrationGuard.ask(this.migration::maxDeferTime, Duration.ZERO);
     }
 
-    /** What a strategy may know of who holds what. */
+    /** The current placement of children, as exposed to the distribution strategy. */
     private record Placements(List<Member> members, int copies, RegistryView view,
             Scoreboard scoreboard) implements DistributionContext {
 

@@ -12,15 +12,14 @@ import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 
 /**
- * Tells of events, one after the other, on a thread of its own, so that whoever listens
- * holds up nobody. If listeners are too slow for too long, events are left out rather
- * than piled up. Safe for many threads.
+ * Delivers events in order and asynchronously, so that subscribers never block the hub.
+ * The queue is bounded and drops new events when it is full. Thread-safe.
  */
 final class EventQueue implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(EventQueue.class);
 
-    /** Some 20 MB of them. */
+    /** About 20 MB of events. */
     private static final int MOST_WAITING = 50_000;
 
     private static final long LAST_EVENTS_SECONDS = 1;
@@ -33,7 +32,7 @@ final class EventQueue implements AutoCloseable {
 
     private final AtomicLong left = new AtomicLong();
 
-    /** Queue for listeners of this kind, which also names its thread. */
+    /** Create a queue, named after its subscribers in thread names and log messages. */
     EventQueue(String name) {
         this(name, MOST_WAITING, Duration.ofSeconds(10));
     }
@@ -45,24 +44,24 @@ final class EventQueue implements AutoCloseable {
                 Threads.virtual("processhub-" + name));
     }
 
-    /** Takes what tells of an event; returns at once. */
+    /** Enqueue the delivery of an event without blocking. */
     void add(Runnable telling) {
         try {
             this.executor.execute(() -> deliver(telling));
         }
         catch (RejectedExecutionException ex) {
             if (this.executor.isShutdown()) {
-                log.debug("the hub is gone; no {} hear of its last events", this.name);
+                log.debug("The hub has shut down; dropping an event for its {}", this.name);
             }
             else if (this.left.getAndIncrement() == 0) {
-                log.warn("{} are too slow: {} events wait for them, and further ones are left out", this.name,
+                log.warn("The {} are too slow: {} events are queued, and further events are dropped", this.name,
                         this.executor.getQueue().size());
             }
             return;
         }
         long missed = (this.left.get() > 0) ? this.left.getAndSet(0) : 0;
         if (missed > 0) {
-            log.warn("{} have missed {} events", this.name, missed);
+            log.warn("The {} have missed {} events", this.name, missed);
         }
     }
 
@@ -84,7 +83,7 @@ final class EventQueue implements AutoCloseable {
         }
     }
 
-    /** Waits a moment for listeners to hear of the end of the hub. */
+    /** Wait briefly for the remaining events to be delivered, then stop. */
     @Override
     public void close() {
         this.executor.shutdown();

@@ -19,16 +19,15 @@ import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.ResolvableType;
 
 /**
- * Publishes what happens in the hub as Spring application events: in order, on a thread
- * of its own, so that a listener that is slow or throws harms nobody but the listeners
- * after it. Changes of the registry are told only if the context has a listener for them
- * when it starts.
+ * Publishes the hub's events as Spring application events, in order and asynchronously. A
+ * listener that is slow or throws affects only the listeners after it. High-volume events
+ * are published only if the context has a listener for them at startup.
  */
 public final class EventRelay implements HubListener, SmartInitializingSingleton, DisposableBean {
 
     private static final Logger log = EscapingLogger.of(EventRelay.class);
 
-    /** Come with every change of every child. */
+    /** The high-volume events, which occur on every change of any child. */
     private static final Set<Class<? extends ProcessHubEvent>> NUMEROUS = Set.of(ProcessHubEvent.RegistryInserted.class,
             ProcessHubEvent.RegistryRemoved.class, ProcessHubEvent.ChildMoved.class,
             ProcessHubEvent.ClaimsChanging.class);
@@ -43,14 +42,15 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
 
     private boolean failed;
 
-    /** Relay of an only hub. */
+    /** Create a relay for an application with a single hub. */
     public EventRelay(ApplicationContext context) {
         this(context, null);
     }
 
     /**
-     * Relay of one of several hubs.
-     * @param hubId source of its events; null for the application context
+     * Create a relay.
+     * @param hubId the source of the events, or {@code null} to use the application
+     * context
      */
     public EventRelay(ApplicationContext context, @Nullable String hubId) {
         this.context = context;
@@ -103,16 +103,15 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     }
 
     /**
-     * Where it happened is told once: a listener that fails mostly fails for each of many
-     * children.
+     * Log the stack trace only once, because a listener tends to fail for every child.
      */
     private void warn(ProcessHubEvent event, Throwable failure) {
         if (this.failed) {
-            log.warn("a listener failed to handle {}: {}", event, failure.toString());
+            log.warn("A listener failed to handle {}: {}", event, failure.toString());
             return;
         }
         this.failed = true;
-        log.warn("a listener failed to handle {}; the hub goes on", event, failure);
+        log.warn("A listener failed to handle {}; the hub continues", event, failure);
     }
 
     @Override

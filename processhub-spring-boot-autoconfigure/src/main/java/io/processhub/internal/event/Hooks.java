@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells hooks of events, in the order of their priorities, on a thread of its own. A hook
- * that is slow delays the others once, by the time limit at most.
+ * Delivers the hub's events to hooks asynchronously, in order of priority. A slow hook
+ * delays the others once, by at most the timeout.
  */
 public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
-    /** How long a hook may take before the others go on without it. */
+    /** How long a hook may run before it is interrupted and the others continue. */
     public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(5);
 
     private static final Logger log = EscapingLogger.of(Hooks.class);
@@ -47,7 +47,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public synchronized void register(Hook<?> hook) {
         if (find(hook.id()) != null) {
-            throw new IllegalArgumentException("hook id: '" + hook.id() + "' (expected: another one, it is in use)");
+            throw new IllegalArgumentException(
+                    "hook id: '" + hook.id() + "' (expected: an ID that is not already registered)");
         }
         List<Registration<?>> more = new ArrayList<>(this.registrations);
         more.add(new Registration<>(hook));
@@ -91,7 +92,6 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         return false;
     }
 
-    /** Takes an event; returns at once. */
     @Override
     public void accept(ProcessHubEvent event) {
         if (wants(event.getClass())) {
@@ -110,7 +110,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         }
     }
 
-    /** Waits a moment for hooks to hear of the end of the hub. */
+    /** Wait briefly for the remaining events to be delivered, then stop. */
     @Override
     public void close() {
         this.events.close();
@@ -150,7 +150,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
                 return;
             }
             if (this.pending.get() > MAX_QUEUED) {
-                fail(event, "has " + MAX_QUEUED + " queued events and misses an event", null);
+                fail(event, "has " + MAX_QUEUED + " events queued and missed an event", null);
                 return;
             }
             boolean behind = this.pending.getAndIncrement() > 0;
@@ -167,7 +167,9 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         }
 
         private void startThread(Runnable task) {
-            this.thread = Threads.virtual("processhub-hook-" + LogText.inLine(this.hook.id())).start(task);
+            Thread next = Threads.virtual("processhub-hook-" + LogText.inLine(this.hook.id())).newThread(task);
+            this.thread = next;
+            next.start();
         }
 
         private ProcessHubEvent invoke(ProcessHubEvent event) {

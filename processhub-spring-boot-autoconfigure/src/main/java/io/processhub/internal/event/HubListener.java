@@ -5,21 +5,21 @@ import java.util.function.Consumer;
 import io.processhub.ProcessHubEvent;
 
 /**
- * Hears what happens in a hub. Called by any thread, the hub's loop among them: must
- * return at once.
+ * Receives the events of a hub. Called from any thread, including the hub's loop, and
+ * must not block.
  */
 @FunctionalInterface
 public interface HubListener extends Consumer<ProcessHubEvent> {
 
     /**
-     * Whether anyone wants to hear of a kind of event that comes with every change of
-     * every child; if not, these are not made. Asked for each of them.
+     * Return whether a type of high-volume event has a subscriber. Called before each
+     * such event, which is not created otherwise.
      */
     default boolean wants(Class<? extends ProcessHubEvent> kind) {
         return true;
     }
 
-    /** This audience, then another one. */
+    /** Return a listener that notifies this listener and then the given one. */
     default HubListener and(HubListener other) {
         HubListener first = this;
         return new HubListener() {

@@ -14,8 +14,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * What happens when the transaction of a thread has been committed, and not at all if it
- * is rolled back. An application without Spring's transactions has none to wait for.
+ * Defers work until the current transaction commits, and skips the work on rollback. Runs
+ * the work immediately if Spring's transaction support is not on the classpath.
  */
 final class AfterCommit {
 
@@ -27,14 +27,14 @@ final class AfterCommit {
     }
 
     /**
-     * Does something after the commit, or at once if this thread has no transaction.
-     * @return its answer; cancelled if the transaction is rolled back
+     * Run the work after the commit, or immediately if this thread has no transaction.
+     * @return the result of the work, which is cancelled on rollback
      */
     static <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> work) {
         return HAS_TRANSACTIONS ? Transaction.answer(work) : work.get();
     }
 
-    /** Apart from the rest, which runs without these classes. */
+    /** A separate class, so that the outer class loads without {@code spring-tx}. */
     private static final class Transaction<T> implements TransactionSynchronization {
 
         private final Supplier<CompletableFuture<T>> work;
@@ -59,8 +59,8 @@ final class AfterCommit {
         }
 
         /**
-         * Also called for what others begin right after the commit, which
-         * {@link #afterCommit()} is not.
+         * Used instead of {@link #afterCommit()}, which is not called for
+         * synchronizations that are registered by other after-commit callbacks.
          */
         @Override
         public void afterCompletion(int status) {
@@ -91,7 +91,7 @@ final class AfterCommit {
 
     }
 
-    /** Refuses to be waited for by the transaction that it waits for itself. */
+    /** A future that rejects waits inside its own transaction, which would deadlock. */
     private static final class Answer<T> extends CompletableFuture<T> {
 
         private final AtomicReference<@Nullable Thread> owner;
@@ -107,8 +107,8 @@ final class AfterCommit {
 
         private void requireOver() {
             if (Thread.currentThread() == this.owner.get()) {
-                throw new IllegalStateException("this waits for the commit of the transaction in which it was called"
-                        + " (expected: its answer is awaited after that)");
+                throw new IllegalStateException("Cannot wait for this result inside the transaction that requested it, "
+                        + "because the request is executed only after the commit. Wait after the transaction ends.");
             }
         }
 

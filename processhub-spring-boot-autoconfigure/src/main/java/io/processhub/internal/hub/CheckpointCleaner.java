@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Removes the states of children that were stopped: when the last claim is given up, and
- * once more when the row is forgotten. What is left behind all the same takes room, and
- * nothing else: whoever starts the child anew does not inherit it.
+ * Deletes the checkpoints of stopped children: when the last claim is released, and again
+ * when the registry record is purged. A checkpoint that is missed only wastes space,
+ * because a child that is later started with the same ID does not inherit it.
  */
 final class CheckpointCleaner {
 
@@ -42,8 +42,8 @@ final class CheckpointCleaner {
     }
 
     /**
-     * Looks at what became of rows, without blocking.
-     * @param rows as they stand after the commands, in their order
+     * Delete the checkpoints that the commands made obsolete, without blocking.
+     * @param rows the record after each command, in the order of the commands
      */
     void look(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
         Map<ChildKey, Long> stopped = new TreeMap<>();
@@ -69,7 +69,7 @@ final class CheckpointCleaner {
         this.store.forget(key, epoch).whenComplete((forgotten, failure) -> {
             this.permits.release();
             if (failure != null) {
-                log.debug("state of child {}, which was stopped, is left behind", key, failure);
+                log.debug("Failed to delete the checkpoint of stopped child {}", key, failure);
             }
         });
     }

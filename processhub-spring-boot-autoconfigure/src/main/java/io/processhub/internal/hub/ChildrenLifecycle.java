@@ -16,17 +16,17 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Lets children run only while all that they may use does. The hubs hand them over before
- * anything of the application closes, or of the contexts above it, and before one of its
- * lifecycle beans stops because its context is merely stopped or paused. In that case
- * they take children again when the last of these beans has started again.
+ * Ensures that children run only while the beans they may use are available. The hubs
+ * hand over their children before anything in this context or a parent context closes.
+ * They also do so before any lifecycle bean stops because the context is stopped or
+ * paused, and accept children again once the last of those beans has restarted.
  */
 public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, DisposableBean,
         ApplicationListener<ContextClosedEvent>, PriorityOrdered {
 
     private final ConfigurableListableBeanFactory beans;
 
-    /** The application's own and those above it. */
+    /** This context and its ancestors. */
     private final List<ConfigurableApplicationContext> contexts;
 
     private String name = "";
@@ -50,7 +50,7 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
     public void start() {
         this.running = true;
         this.contexts.forEach((context) -> context.addApplicationListener(this));
-        // a phase has no order, but what depends on a bean stops before it
+        // Beans within a phase are unordered, but a dependent bean stops first.
         Stream.of(this.beans.getBeanNamesForType(SmartLifecycle.class, false, false))
             .filter((other) -> !other.equals(this.name))
             .forEach((other) -> this.beans.registerDependentBean(other, this.name));
@@ -63,7 +63,7 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         this.running = false;
     }
 
-    /** Those of this context: contexts above it have their own. */
+    /** Return the hubs of this context only. Parent contexts manage their own. */
     private Collection<HubLifecycle> hubs() {
         return this.beans.getBeansOfType(HubLifecycle.class, true, false).values();
     }
@@ -73,7 +73,7 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         return this.running;
     }
 
-    /** Before all others, whose executors refuse work once they have heard of the end. */
+    /** Run first, because executors reject tasks once they receive the close event. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -84,7 +84,7 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         return false;
     }
 
-    /** Events of contexts below come here too, and mean nothing. */
+    /** Events of child contexts also arrive here and are ignored. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (this.contexts.contains(event.getApplicationContext())) {

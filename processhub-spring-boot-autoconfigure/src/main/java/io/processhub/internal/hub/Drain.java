@@ -32,22 +32,18 @@ import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** How a hub leaves: when its children are elsewhere, or have ended. */
+/** Tracks the handover of this member's children, and waits for it at shutdown. */
 final class Drain {
 
     private static final Logger log = EscapingLogger.of(Drain.class);
 
-    /**
-     * How long children may take to end when the cluster did not take them over in time.
-     */
+    /** How long children may take to stop after the handover has timed out. */
     private static final Duration LAST_GRACE = Duration.ofSeconds(5);
 
-    /**
-     * How long this member goes on telling callers that children are elsewhere by now.
-     */
+    /** How long this member keeps redirecting callers to the children's new members. */
     private static final Duration LAST_CALLS = Duration.ofSeconds(1);
 
-    /** Children that are named in the log. */
+    /** The maximum number of children listed in a log message. */
     private static final int MOST_NAMED = 20;
 
     private final String hubId;
@@ -67,11 +63,10 @@ final class Drain {
     private final AtomicReference<@Nullable Set<ChildKey>> children = new AtomicReference<>();
 
     /**
-     * Drain that has not begun.
-     * @param view where the children are
-     * @param leaving told when it begins
-     * @param quiet whether no member calls children here any more, and all have been told
-     * that this member leaves
+     * Create a drain that has not begun.
+     * @param leaving set when the drain begins
+     * @param quiet whether calls to children on this member have ceased and all members
+     * have been notified that it is leaving
      */
     Drain(String hubId, MemberId self, RegistryView view, ChildThreads threads, ShutdownFlag leaving,
             BooleanSupplier quiet) {
@@ -83,14 +78,15 @@ final class Drain {
         this.quiet = quiet;
     }
 
-    /** From now on children leave; does nothing if they do already. */
+    /** Begin the drain. Idempotent. */
     void begin() {
         this.children.compareAndSet(null, held());
         this.leaving.begin();
     }
 
     /**
-     * Begins if the JVM ends, and nobody has told the hub yet; answers whether it did.
+     * Begin the drain if the JVM is exiting and the hub has not been notified yet.
+     * @return whether this call began the drain
      */
     boolean beginsWithExit() {
         boolean first = this.leaving.isUnderWay() && this.leaving.begin();
@@ -107,33 +103,32 @@ final class Drain {
             .collect(Collectors.toSet());
     }
 
-    /** Nothing is left on this member but children that do not stop. */
+    /** Complete the drain. Only stuck children remain on this member. */
     void drained() {
-        // not on threads that whoever waits for it may occupy
+        // Use a new thread, because waiting callers may occupy all threads of a pool.
         this.drained.completeAsync(() -> null, Threads.virtual("processhub-answer")::start);
     }
 
-    /** Says where the children are that were here, and which of them do not stop. */
+    /** Log where the children went and which of them are stuck. */
     void report() {
         Set<ChildKey> left = this.threads.alive();
         if (left.isEmpty()) {
-            log.info("hub {}: drained, {}", this.hubId, whereabouts());
+            log.info("Hub {}: Drained this member; {}", this.hubId, whereabouts());
         }
         else {
-            log.warn(
-                    "hub {}: drained, {}; but these still run though they were told to stop, and keep it from leaving: {}",
+            log.warn("Hub {}: Drained this member; {}. It cannot leave until these children have stopped: {}",
                     this.hubId, whereabouts(), named(left));
         }
     }
 
-    /** Completes when nothing is left on this member. */
+    /** Return a future that completes when the drain is complete. */
     CompletableFuture<Void> done() {
         return this.drained.copy();
     }
 
     /**
-     * Tell the others that this member is gone, unless a child still runs here. The node
-     * may stay in the cluster without the hub.
+     * Notify the other members that this member has left, unless a child still runs here.
+     * This is needed because the Hazelcast node may stay in the cluster without the hub.
      */
     void sayGoodbye(List<Member> members, Cluster cluster) throws InterruptedException {
         if (this.threads.alive().isEmpty()) {
@@ -157,7 +152,8 @@ final class Drain {
     private void reportLeft(Duration timeout) {
         Set<ChildKey> left = this.threads.alive();
         log.warn(
-                "hub {}: {} children could not be handed over within {} ms, the others take them over as after a crash: {}",
+                "Hub {}: {} children could not be handed over within {} ms (processhub.shutdown-timeout). "
+                        + "Other members will take them over as after a crash: {}",
                 this.hubId, left.size(), timeout.toMillis(), named(left));
     }
 
@@ -166,8 +162,8 @@ final class Drain {
     }
 
     /**
-     * Waits until all children are elsewhere, and ends those that are not in time. At the
-     * latest a few seconds after the timeout.
+     * Wait until all children are handed over, and interrupt those that remain after the
+     * timeout. Returns at most a few seconds after the timeout.
      */
     void await(Duration timeout) throws InterruptedException {
         long begin = System.nanoTime();
@@ -178,20 +174,23 @@ final class Drain {
         this.threads.interruptAll();
         if (Polling.await(() -> this.threads.alive().isEmpty(), LAST_GRACE)) {
             Polling.await(this.quiet, LAST_CALLS);
-            log.info("hub {} leaves after {} ms{}", this.hubId, Duration.ofNanos(System.nanoTime() - begin).toMillis(),
-                    done ? "" : ", before all its children were handed over: " + whereabouts());
+            log.info("Hub {}: Leaving after {} ms{}", this.hubId,
+                    Duration.ofNanos(System.nanoTime() - begin).toMillis(),
+                    done ? "" : ", before all children were handed over; " + whereabouts());
         }
         else {
-            log.warn("hub {} leaves although these children do not stop: {}; they may act until this JVM has ended,"
-                    + " while other members run them already", this.hubId, this.threads.alive());
+            log.warn(
+                    "Hub {}: Leaving although these children have not stopped: {}. Until this JVM exits, they may "
+                            + "run at the same time as their replacements on other members.",
+                    this.hubId, this.threads.alive());
         }
     }
 
-    /** Where the children of this member are now, for people. */
+    /** Describe where the children of this member are now. */
     private String whereabouts() {
         Map<String, Integer> elsewhere = new TreeMap<>();
         int nowhere = 0;
-        // some may have come from others that leave at the same time
+        // Include children that arrived from other members that are also leaving.
         Set<ChildKey> all = held();
         all.addAll(Objects.requireNonNullElse(this.children.get(), Set.of()));
         for (ChildKey key : all) {
@@ -207,9 +206,9 @@ final class Drain {
             }
         }
         List<String> parts = new ArrayList<>();
-        elsewhere.forEach((member, count) -> parts.add(count + " of its children run on " + member));
+        elsewhere.forEach((member, count) -> parts.add(count + " children moved to " + member));
         if (nowhere > 0) {
-            parts.add(nowhere + " of its children run nowhere now");
+            parts.add(nowhere + " children were not handed over because no other member could accept them");
         }
         return parts.isEmpty() ? "it had no children to hand over" : String.join(", ", parts);
     }

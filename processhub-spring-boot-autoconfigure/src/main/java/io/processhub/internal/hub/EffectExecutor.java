@@ -27,12 +27,12 @@ import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Carries out the effects of a coordinator, on the hub's loop, without blocking it. */
+/** Executes the coordinator's effects on the hub's loop, without blocking. */
 final class EffectExecutor {
 
     private static final Logger log = EscapingLogger.of(EffectExecutor.class);
 
-    /** Of many children, in a line of the log. */
+    /** The maximum number of children listed in a log message. */
     private static final int MOST_NAMED = 20;
 
     private final String hubId;
@@ -59,7 +59,7 @@ final class EffectExecutor {
 
     private final FailureLog failures;
 
-    /** Messages that follow each other, by node. */
+    /** Consecutive outgoing messages, by destination node. */
     private final Map<String, List<Message>> mail = new LinkedHashMap<>();
 
     EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
@@ -79,7 +79,7 @@ final class EffectExecutor {
         this.signals = signals;
     }
 
-    /** Carries out effects in their order, and says in one line what would be many. */
+    /** Execute the effects in order, after publishing one event for all their starts. */
     void performAll(List<Effect> effects) {
         tellStarts(effects);
         for (Effect effect : effects) {
@@ -97,8 +97,9 @@ final class EffectExecutor {
     }
 
     /**
-     * The coordinator waits for the outcome of some effects without a timeout, and the
-     * other effects of the round must still be executed.
+     * Report a failed effect instead of propagating the failure. The remaining effects
+     * must still be executed, and the coordinator waits for registry calls without a
+     * timeout.
      */
     private void failed(Effect effect, Throwable failure) {
         this.failures.add(new Effect.Report("Failed to execute " + effect.getClass().getSimpleName(), failure));
@@ -107,9 +108,7 @@ final class EffectExecutor {
         }
     }
 
-    /**
-     * What follows each other goes together: a message more costs less than a delivery.
-     */
+    /** Send consecutive messages as one batch, which is cheaper than separate sends. */
     private void post() {
         if (!this.mail.isEmpty()) {
             try {
@@ -135,21 +134,22 @@ final class EffectExecutor {
     private void tell(ProcessHubEvent event) {
         switch (event) {
             case ProcessHubEvent.MemberJoined joined ->
-                log.info("hub {}: member {} joined", this.hubId, joined.member().id());
+                log.info("Hub {}: Member {} joined", this.hubId, joined.member().id());
             case ProcessHubEvent.MemberLeft left when left.member().isLeaving() ->
-                log.info("hub {}: member {} left", this.hubId, left.member().id());
+                log.info("Hub {}: Member {} left", this.hubId, left.member().id());
             case ProcessHubEvent.MemberLeft left ->
-                log.warn("hub {}: member {} is gone: it crashed, was paused, or cannot be reached", this.hubId,
+                log.warn("Hub {}: Member {} was lost: it crashed, was paused or is unreachable", this.hubId,
                         left.member().id());
             case ProcessHubEvent.ChildParked parked ->
-                log.warn("hub {}: child {} stays down, {}", this.hubId, parked.key(), parked.error());
+                log.warn("Hub {}: Child {} is parked and will not restart automatically: {}", this.hubId, parked.key(),
+                        parked.error());
             case ProcessHubEvent.QuorumLost _ when this.threads.isDrained() ->
-                log.debug("hub {}: The drained member no longer has a quorum.", this.hubId);
+                log.debug("Hub {}: The drained member no longer has a quorum.", this.hubId);
             case ProcessHubEvent.QuorumLost lost -> log.warn(
-                    "hub {}: no quorum, {}; children stop here until enough of those that vote are back, or are known to be gone for good: {}",
+                    "Hub {}: Quorum lost: {}. Children on this member stop until enough voters return or are removed: {}",
                     this.hubId, new Quorum(false, lost.visible(), lost.required()).lack(), childrenHere());
             case ProcessHubEvent.QuorumRegained regained ->
-                log.info("hub {}: quorum, {} voting members are visible, {} are required", this.hubId,
+                log.info("Hub {}: Quorum reached: {} voting members are visible, {} are required", this.hubId,
                         regained.visible(), regained.required());
             case ProcessHubEvent.RedistributionEnded ended -> tell(ended);
             case ProcessHubEvent.RedistributionStarted _, ProcessHubEvent.ChildRestarted _,
@@ -176,7 +176,8 @@ final class EffectExecutor {
     private void tell(ProcessHubEvent.RedistributionEnded ended) {
         if (!ended.complete()) {
             log.warn(
-                    "hub {}: {} s after members have come or gone some children are still not where they belong; health and the endpoint say which, and why",
+                    "Hub {}: Some children are still not on their owners {} s after a membership change. "
+                            + "See the health details or the processhub endpoint for the reasons.",
                     this.hubId, ended.duration().toSeconds());
         }
     }
@@ -204,9 +205,9 @@ final class EffectExecutor {
             case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
             case Effect.CompleteMove move ->
                 this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
-            case Effect.Note note -> log.info("hub {}: {}", this.hubId, note.what());
+            case Effect.Note note -> log.info("Hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
-            case Effect.Warning warning -> log.warn("hub {}: {}", this.hubId, warning.what());
+            case Effect.Warning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
             case Effect.Report report -> this.failures.add(report);
             case Effect.Tell tell -> tell(tell.event());
             case Effect.GoOn _ -> this.signals.accept(new CoordinatorInput.Tick());
@@ -221,14 +222,14 @@ final class EffectExecutor {
         this.map.apply(call.commands())
             .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
                 if (failure instanceof RefusedRowsException refused) {
-                    log.warn("registry map: {} of {} commands not carried out: {}", refused.reasons().size(),
+                    log.warn("{} of {} registry commands were rejected: {}", refused.reasons().size(),
                             call.commands().size(), refused.getMessage());
                     this.signals
                         .accept(new CoordinatorInput.MapRefused(call.call(), refused.rows(), refused.reasons()));
                 }
                 else if (rows == null) {
-                    log.warn("registry map: {} commands without an answer; they are tried again: {}",
-                            call.commands().size(), String.valueOf(failure));
+                    log.warn("{} registry commands failed or timed out and will be retried: {}", call.commands().size(),
+                            String.valueOf(failure));
                     this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
                 }
                 else {
@@ -244,7 +245,8 @@ final class EffectExecutor {
                 this.signals.accept(scanned);
             }
             else {
-                log.debug("registry map: could not be compared; done again later: {}", String.valueOf(failure));
+                log.debug("Failed to compare the local view with the registry; will retry: {}",
+                        String.valueOf(failure));
             }
         });
     }

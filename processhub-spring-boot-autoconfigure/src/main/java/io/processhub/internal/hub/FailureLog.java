@@ -8,9 +8,9 @@ import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**
- * Logs what a hub has survived. What fails at the same place again, as a strategy may at
- * every step of the hub, is logged every ten seconds, or it would fill the disk. Used by
- * the hub's loop only.
+ * Logs failures that the hub recovers from. A repeated failure, such as a strategy that
+ * throws in every round, is logged at most every ten seconds so that it cannot fill the
+ * disk. Used only by the hub's loop.
  */
 final class FailureLog {
 
@@ -30,7 +30,7 @@ final class FailureLog {
     void add(Effect.Report report) {
         String more = this.repetitions.next(report.what(), report.failure(), this.nanos.getAsLong());
         if (more != null) {
-            log.error("hub {}: {}{}; it goes on", this.hubId, report.what(), more, report.failure());
+            log.error("Hub {}: {}{}; the hub continues", this.hubId, report.what(), more, report.failure());
         }
     }
 

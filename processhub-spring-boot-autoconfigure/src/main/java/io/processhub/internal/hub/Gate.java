@@ -10,8 +10,8 @@ import io.processhub.internal.coordination.HubCoordinator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a hub takes requests: from its start to its stop or its end, and only while
- * there is a quorum. May be used from any thread.
+ * Decides whether the hub accepts requests: only while it is running and has a quorum.
+ * Thread-safe.
  */
 final class Gate {
 
@@ -29,7 +29,7 @@ final class Gate {
 
     private volatile @Nullable String endedBecause;
 
-    /** Gate that is closed. */
+    /** Create a gate that is closed. */
     Gate(String hubId, MemberId self, HubCoordinator coordinator) {
         this.self = self;
         this.hubId = hubId;
@@ -37,11 +37,12 @@ final class Gate {
     }
 
     void open() {
+
         this.open = true;
         this.callable = true;
     }
 
-    /** Takes no requests any more, but calls to children, which are elsewhere by then. */
+    /** Reject requests, but keep accepting calls to children on other members. */
     void close() {
         this.open = false;
     }
@@ -56,13 +57,13 @@ final class Gate {
         return this.forwarding && !this.coordinator.hasEnded();
     }
 
-    /** Takes nothing any more. */
+    /** Reject both requests and calls. */
     void shut() {
         this.open = false;
         this.callable = false;
     }
 
-    /** Closes for good, although nobody has stopped the hub. */
+    /** Shut permanently because the cluster was lost. */
     void end(String reason) {
         this.endedBecause = reason;
         shut();
@@ -76,23 +77,23 @@ final class Gate {
         return Optional.ofNullable(this.endedBecause);
     }
 
-    /** Throws if the hub does not run. */
+    /** Throw if the hub is not running. */
     void requireOpen() {
         if (!this.open) {
             throw closed();
         }
     }
 
-    /** Throws if the hub does not run, or has no quorum. */
+    /** Throw if the hub is not running or has no quorum. */
     void requireRequests() {
         requireOpen();
         requireQuorum();
     }
 
     /**
-     * Throw unless children can be started, stopped and updated from here. A member that
-     * leaves forwards these requests while its application closes, and always for its own
-     * children, because it waits for them anyway.
+     * Throw unless children can be started, stopped and updated from here. A leaving
+     * member forwards these requests while its application closes. It always forwards
+     * those made by its own children, because it waits for them to stop anyway.
      */
     void requireChanges() {
         if (!this.open && !(this.callable && (this.forwarding || ChildThread.isCurrent())
@@ -114,9 +115,9 @@ final class Gate {
         }
     }
 
-    /** Throws if no child can be called from here. */
+    /** Throw if no child can be called from this member. */
     void requireCalls() {
-        // The children of the last member run nowhere once it has closed.
+        // Once the last member has closed, there are no children left to call.
         if (this.open || !this.callable || !hasRemainingMembers()) {
             requireRequests();
         }

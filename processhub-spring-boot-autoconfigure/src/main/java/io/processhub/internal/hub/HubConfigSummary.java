@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What people are told of the settings of a hub.
+ * A human-readable summary of a hub's settings.
  *
- * @param hubId name of the hub
- * @param strategies names of its strategies by their kind, such as {@code distribution}
- * @param expectedFailover how long children of a lost member do not run, as a sentence
+ * @param hubId the ID of the hub
+ * @param strategies the strategy names by kind, such as {@code distribution}
+ * @param expectedFailover a sentence that states how long a takeover is expected to take
  */
 public record HubConfigSummary(String hubId, Map<String, String> strategies, String expectedFailover) {
 
@@ -17,7 +17,7 @@ public record HubConfigSummary(String hubId, Map<String, String> strategies, Str
         strategies = Collections.unmodifiableMap(new LinkedHashMap<>(strategies));
     }
 
-    /** Name of the strategy that says who owns a child. */
+    /** Return the name of the distribution strategy. */
     public String distribution() {
         return this.strategies.getOrDefault("distribution", "the distribution strategy");
     }

@@ -28,11 +28,11 @@ import org.springframework.core.metrics.ApplicationStartup;
 import org.springframework.core.metrics.StartupStep;
 
 /**
- * Starts the hub when the web server runs. It takes children, those that its
- * configuration names among them, when the application is up: after its runners, or as
- * soon as the application itself starts a child. Hands the children over when it stops,
- * and takes as long as this takes. May be stopped and started again by any thread; what
- * has been done already is not done again.
+ * Starts and stops a hub with its application context. The hub starts after the web
+ * server. It accepts children and starts the configured ones once the application is
+ * ready: after its runners have returned, or as soon as the application starts a child.
+ * Stopping blocks until the children are handed over. Starting and stopping are
+ * idempotent and thread-safe.
  */
 public final class HubLifecycle
         implements SmartLifecycle, ApplicationStartupAware, ApplicationContextAware, SmartApplicationListener {
@@ -40,8 +40,8 @@ public final class HubLifecycle
     private static final Logger log = EscapingLogger.of(HubLifecycle.class);
 
     /**
-     * After the web server has started, and until it has answered all requests in its
-     * graceful shutdown, which is at 1024 below the default.
+     * Starts after the web server, and stops after the web server's graceful shutdown
+     * (1024 below the default phase) has completed all requests.
      */
     static final int PHASE = DEFAULT_PHASE - 1536;
 
@@ -61,7 +61,7 @@ public final class HubLifecycle
 
     private final ReentrantLock switching = new ReentrantLock();
 
-    /** Open when the application is up, or ends before it is. */
+    /** Released when the application is ready, or stops before it is ready. */
     private final CountDownLatch ready = new CountDownLatch(1);
 
     private ApplicationStartup startup = ApplicationStartup.DEFAULT;
@@ -73,15 +73,14 @@ public final class HubLifecycle
     private volatile boolean paused;
 
     /**
-     * Lifecycle of a hub.
-     * @param operations the same hub, as applications see it
-     * @param store where it stands which of them were stopped in an earlier life; null if
-     * nothing outlives all members
-     * @param sources what else should run
-     * @param startupTimeout longest time for which children wait for the application's
-     * runners
-     * @param shutdownTimeout longest time for handing the children over
-     * @param summary what to log of the hub once it has started
+     * Create the lifecycle of a hub.
+     * @param operations the application's view of the same hub
+     * @param store records which configured children were stopped before the cluster
+     * restarted, or {@code null} if children are not durable
+     * @param sources the configured children and the child sources
+     * @param startupTimeout how long children wait for the application's runners
+     * @param shutdownTimeout how long the handover may take
+     * @param summary supplies the message to log once the hub has started
      */
     public HubLifecycle(LocalHub hub, ProcessHubOperations operations, @Nullable RegistryStore store,
             ChildSources sources, Duration startupTimeout, Duration shutdownTimeout, Supplier<String> summary) {
@@ -116,7 +115,7 @@ public final class HubLifecycle
                 || type == ApplicationReadyEvent.class;
     }
 
-    /** Events of contexts below this one come here too, and mean nothing. */
+    /** Events of child contexts also arrive here and are ignored. */
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         switch (event) {
@@ -131,17 +130,19 @@ public final class HubLifecycle
         }
     }
 
-    /** Whether the context is run by Boot, which then calls runners. */
+    /**
+     * Return whether {@code SpringApplication} runs the context and will call runners.
+     */
     private static boolean hasRunners(ApplicationContext context) {
         return context.containsLocalBean("springApplicationArguments");
     }
 
-    /** Some never return, as they are all that the application does. */
+    /** Wait with a timeout, because some runners never return. */
     private void awaitRunners() {
         try {
             if (!this.ready.await(this.startupTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                log.warn("children run from now on, though a runner of the application has not returned after {};"
-                        + " processhub.startup-timeout says how long they wait", this.startupTimeout);
+                log.warn("An application runner has not returned after {} (processhub.startup-timeout). "
+                        + "Starting children without waiting for it.", this.startupTimeout);
                 takeChildren();
             }
         }
@@ -150,7 +151,7 @@ public final class HubLifecycle
         }
     }
 
-    /** A runner that waits for a refresh needs the sources to be polled already. */
+    /** Begin polling the sources early, for a runner that waits for a refresh. */
     void takeChildrenIfStarting() {
         if (this.ready.getCount() > 0) {
             takeChildren();
@@ -186,8 +187,8 @@ public final class HubLifecycle
     }
 
     /**
-     * Returns when the hub has begun to listen.
-     * @throws IllegalStateException if it cannot start again, see
+     * Start the hub, and return once it is listening to the cluster.
+     * @throws IllegalStateException if the hub cannot restart, see
      * {@link LocalHub#start()}
      */
     @Override
@@ -210,7 +211,7 @@ public final class HubLifecycle
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the hub was starting", ex);
+            throw new IllegalStateException("Interrupted while the hub was starting", ex);
         }
         finally {
             step.end();
@@ -222,14 +223,14 @@ public final class HubLifecycle
         }
     }
 
-    /** Whoever uses a hub without Spring starts it when it is needed. */
+    /** Return whether the application is ready, which it always is without a context. */
     private boolean isUp() {
         return this.context == null || this.ready.getCount() == 0 && !this.paused;
     }
 
     /**
-     * Hands the children over, as the application closes. Its web server may yet have
-     * requests to answer, which call them where they are by then.
+     * Hand over the children because the application is closing. The hub keeps routing
+     * calls, since the web server may still have requests in flight.
      */
     void handOver() {
         this.paused = true;
@@ -246,14 +247,14 @@ public final class HubLifecycle
         }
     }
 
-    /** Stops, as the application is about to. */
+    /** Stop the hub because the context is about to be stopped or paused. */
     void pause() {
         this.paused = true;
         this.ready.countDown();
         stop();
     }
 
-    /** All beans of the application run again, if they have been stopped. */
+    /** Restart a paused hub, now that all other beans are running again. */
     void resume() {
         if (this.paused) {
             start();
@@ -266,7 +267,7 @@ public final class HubLifecycle
         this.sources.begin(this.hub, this.operations, this.hub.run().requests()::startListed, this.store);
     }
 
-    /** Returns when nothing is left here. */
+    /** Stop the hub, and return once its children are handed over or stopped. */
     @Override
     public void stop() {
         this.switching.lock();
@@ -282,7 +283,7 @@ public final class HubLifecycle
         }
     }
 
-    /** What a hub does within a time. */
+    /** A shutdown step with a timeout. */
     private interface Step {
 
         void within(Duration timeout) throws InterruptedException;
@@ -290,7 +291,7 @@ public final class HubLifecycle
     }
 
     private void apart(Step step) {
-        // threads of children are, virtual or not
+        // The caller may be a child: all child threads are daemon threads.
         if (Thread.currentThread().isDaemon()) {
             stopApart(step);
         }
@@ -305,13 +306,13 @@ public final class HubLifecycle
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            log.warn("interrupted while the children were handed over; the other members take them over");
+            log.warn("Interrupted while handing over children. Other members will take them over.");
         }
     }
 
     /**
-     * This may be a child that closes the application: it is interrupted as all others,
-     * which must not keep these from being handed over.
+     * Run the step on another thread. If a child is closing the application, the step
+     * interrupts that child, which must not abort the handover of the others.
      */
     private void stopApart(Step step) {
         Thread stopping = Threads.virtual("processhub-" + this.hub.id() + "-stop").start(() -> stopHere(step));
@@ -320,7 +321,7 @@ public final class HubLifecycle
                 stopping.join();
             }
             catch (InterruptedException ex) {
-                log.debug("a child that closes the application has been told to stop");
+                log.debug("Ignoring the interrupt of a child that is closing the application");
             }
         }
     }

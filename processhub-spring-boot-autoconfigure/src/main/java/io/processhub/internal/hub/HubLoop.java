@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The one thread that owns a hub's state, and its mailbox. Whatever piles up in the
- * mailbox is decided on together.
+ * The event loop of a hub: the single thread that owns its state. In each round, it
+ * passes the queued inputs to the coordinator as one batch and executes the effects.
  */
 final class HubLoop {
 
@@ -29,11 +29,12 @@ final class HubLoop {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
     /**
-     * Others may miss a member soon after that; a round and the wait for it take less.
+     * Longer than any normal round and wait. Other members may soon consider this member
+     * lost.
      */
     private static final Duration LONG_PAUSE = Duration.ofSeconds(4);
 
-    /** So many fit into that time, if the process does not stand still meanwhile. */
+    /** The number of watchdog checks in {@link #LONG_PAUSE}, unless the JVM is paused. */
     private static final int MANY_LOOKS = 40;
 
     private final String hubId;
@@ -52,7 +53,7 @@ final class HubLoop {
 
     private @Nullable Instant awokeAt;
 
-    /** How often somebody has looked since the round began that goes on, or was last. */
+    /** The number of watchdog checks during the current or most recent round. */
     private final AtomicInteger looks = new AtomicInteger();
 
     private volatile boolean deciding;
@@ -60,8 +61,8 @@ final class HubLoop {
     private volatile boolean running = true;
 
     /**
-     * Loop that is not started yet.
-     * @param effects carries out effects; must not block
+     * Create a loop that has not started.
+     * @param effects executes effects and must not block
      */
     HubLoop(String hubId, HubCoordinator coordinator, Consumer<List<Effect>> effects, InstantSource clock) {
         this.hubId = hubId;
@@ -75,7 +76,7 @@ final class HubLoop {
         this.thread.start();
     }
 
-    /** Longest time lately until a signal was heard. May be asked from any thread. */
+    /** Return the longest recent wait of an input. May be called from any thread. */
     Duration lag() {
         return this.lag.longest(System.nanoTime());
     }
@@ -84,7 +85,7 @@ final class HubLoop {
         this.mailbox.post(signal);
     }
 
-    /** Ends the loop and waits for it; signals still in the mailbox are not heard. */
+    /** Stop the loop and wait for its thread. Queued inputs are discarded. */
     void stop() throws InterruptedException {
         this.running = false;
         post(new CoordinatorInput.Tick());
@@ -100,27 +101,29 @@ final class HubLoop {
             }
         }
         catch (InterruptedException ex) {
-            // ends
+            // Exit the loop.
         }
         finally {
             VirtualThreadSchedulerTuner.OF_JVM.remove(look);
         }
     }
 
-    /** Ten times a second, by a thread that stands still when the process does. */
+    /**
+     * Detect a blocked loop. Called ten times per second by a watchdog thread. Counting
+     * calls instead of time excludes pauses of the whole JVM.
+     */
     private void look() {
         if (this.deciding && this.looks.incrementAndGet() == MANY_LOOKS) {
-            Throwable place = new Throwable("here it is");
+            Throwable place = new Throwable("Stack of the hub's thread");
             place.setStackTrace(this.thread.getStackTrace());
-            log.warn(
-                    "hub {}: nothing has been decided on this member for {} s, as the hub's thread is held up, perhaps by a strategy of the application",
-                    this.hubId, LONG_PAUSE.toSeconds(), place);
+            log.warn("Hub {}: The hub's thread has been blocked for {} s, possibly by a custom strategy", this.hubId,
+                    LONG_PAUSE.toSeconds(), place);
         }
     }
 
     /**
-     * A failure loses what was heard in this round; the periodic comparison makes up for
-     * it.
+     * Run one round. A failure loses the inputs of the round, which the periodic
+     * reconciliation compensates for.
      */
     private void decide(List<CoordinatorInput> signals) throws InterruptedException {
         this.lag.begin(System.nanoTime());
@@ -130,7 +133,7 @@ final class HubLoop {
             this.effects.accept(this.coordinator.on(signals, this.clock.instant()));
         }
         catch (RuntimeException | Error ex) {
-            log.error("hub loop: could not handle {} signals, the first of them {}; the hub goes on", signals.size(),
+            log.error("Failed to process {} inputs, starting with {}; the hub continues", signals.size(),
                     signals.getFirst(), ex);
             Thread.sleep(PAUSE_AFTER_FAILURE);
         }
@@ -149,13 +152,12 @@ final class HubLoop {
         return signals.isEmpty() ? List.of(new CoordinatorInput.Tick()) : signals;
     }
 
-    /** Whatever the loop was doing when its process stood still. */
+    /** Log a pause of the JVM, whether it occurred during a round or between rounds. */
     private void tellPause(Instant now) {
         Instant before = this.awokeAt;
         this.awokeAt = now;
         if (before != null && before.plus(LONG_PAUSE).isBefore(now) && this.looks.get() < MANY_LOOKS / 2) {
-            log.warn(
-                    "hub {}: this member did not run for {} s: its process was paused, or the machine had no time for it",
+            log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
                     this.hubId, Duration.between(before, now).toSeconds());
         }
     }

@@ -4,13 +4,13 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.internal.type.ChildTypes;
 
 /**
- * What belongs to one hub of an application.
+ * The components of one hub, for endpoints, health indicators and meters.
  *
- * @param profile what people are told of its settings
- * @param hub what is known of it on this member
- * @param operations the same hub, as applications see it
- * @param lifecycle whoever starts and stops it
- * @param types child types that it knows on this member
+ * @param profile a summary of the settings
+ * @param hub the hub on this member
+ * @param operations the application's view of the same hub
+ * @param lifecycle starts and stops the hub
+ * @param types the child types available on this member
  */
 public record HubParts(HubConfigSummary profile, LocalHub hub, ProcessHubOperations operations, HubLifecycle lifecycle,
         ChildTypes types) {

@@ -55,27 +55,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A hub on this member from one start to the next stop, under a boot id of its own:
- * carries out what its coordinator decides. Can be started once, and stopped once. Its
- * parts may be used from any thread.
+ * One run of a hub on this member, from a start to the next stop, with its own boot ID.
+ * Connects the coordinator to the cluster and the children. Can be started once and
+ * stopped once. Its components may be used from any thread.
  */
 final class HubRun {
 
     private static final Logger log = EscapingLogger.of(HubRun.class);
 
-    /**
-     * How long the others may take to introduce themselves before this member goes on
-     * without them.
-     */
+    /** How long startup waits for the handshake with the other members. */
     private static final Duration ACQUAINTANCE = Duration.ofMillis(500);
 
     /**
-     * How long they may then take to tell it of all children. Longer than members ask for
-     * them, so that a busy member, or an answer that is lost, only delays the start.
+     * How long startup then waits for the registry. Exceeds the time for which members
+     * retry that request, so that a busy member or a lost response only delays startup.
      */
     private static final Duration INFORMATION = Duration.ofSeconds(15);
 
-    /** As a power of two. */
+    /** The base-2 logarithm of the range of request numbers reserved for each run. */
     private static final int NUMBERS_OF_A_LIFE = 40;
 
     /** How long shutdown waits for the arbiter to record this member's departure. */
@@ -104,7 +101,7 @@ final class HubRun {
 
     private final HubCoordinator coordinator;
 
-    /** Guarded by whoever starts and stops the hub. */
+    /** Guarded by the lock of {@link HubLifecycle}. */
     private boolean handedOver;
 
     private final boolean arbitrated;
@@ -131,14 +128,14 @@ final class HubRun {
     private @Nullable LoadMeter loadMeter;
 
     /**
-     * Life that has not begun.
-     * @param number 0 for the first one of a hub
-     * @param self this member, with a boot id of its own
-     * @param states how the state of children is kept
-     * @param guard told how many members must be together
-     * @param arbiter says who votes, if the members do not agree on that themselves
-     * @param listener hears what happens
-     * @param observer watches children being started and stopped
+     * Create a run that has not started.
+     * @param number the number of earlier runs of this hub
+     * @param self this member, with a new boot ID
+     * @param states how the state of children is stored
+     * @param guard receives the required quorum size
+     * @param arbiter decides the voter set under the database strategy
+     * @param listener receives the hub's events
+     * @param observer observes children starting and stopping
      * @param execution how the code of children is run
      */
     HubRun(long number, HubSettings settings, Member self, Cluster cluster, RegistryMap map, StateKeeping states,
@@ -149,7 +146,7 @@ final class HubRun {
         this.arbiter = arbiter;
         this.listener = listener;
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
-        // what others answer to the life before must not be taken for answers to this one
+        // Late responses to an earlier run must not match requests of this run.
         long firstNumber = number << NUMBERS_OF_A_LIFE;
         this.arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
         this.self = self;
@@ -215,7 +212,7 @@ final class HubRun {
         return this.threads.mailbox(key, standingBy);
     }
 
-    /** Called on children's own threads. */
+    /** Handle an input from a child. Called on the child's thread. */
     private void hear(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildUp up) {
             this.listener.accept(new ProcessHubEvent.ChildStarted(up.key(), up.epoch(), up.incarnation()));
@@ -232,11 +229,11 @@ final class HubRun {
     }
 
     /**
-     * Begins to listen to the cluster, and waits a moment for the other members to
-     * introduce themselves, and to tell of the children there are.
-     * @param before whoever was this member before and has ended; null if nobody was
-     * @param waits whether it takes no children until the application is up
-     * @throws IllegalStateException if a hub of the same id listens already
+     * Start listening to the cluster, and wait briefly for the other members and the
+     * registry.
+     * @param before the ID of this member in the previous run, or {@code null}
+     * @param waits whether to cordon this member until the application is ready
+     * @throws IllegalStateException if a hub with the same ID is already listening
      */
     void start(@Nullable MemberId before, boolean waits, SourceRefreshes refreshes) throws InterruptedException {
         if (waits) {
@@ -246,8 +243,8 @@ final class HubRun {
         this.gate.open();
         this.cluster.open(new ClusterListener(refreshes));
         if (before != null) {
-            // nobody else would tell it, and what that one held would wait for ten
-            // seconds
+            // No other member reports that the previous run has ended, so its children
+            // would otherwise wait ten seconds for a takeover.
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
@@ -255,11 +252,11 @@ final class HubRun {
         Polling.await(this.coordinator::isAcquainted, ACQUAINTANCE);
         if (!Polling.await(() -> this.coordinator.registry().firstSync().isOver() || !this.gate.isOpen(),
                 INFORMATION)) {
-            log.info("hub {}: the other members have not answered yet; until then, children may not be found here",
-                    this.hubId);
+            log.info("Hub {}: The other members have not sent the registry yet. "
+                    + "Until they do, lookups on this member may miss children.", this.hubId);
         }
         if (before != null) {
-            // an only member is told of its children by nobody else
+            // A sole member learns of its children only by scanning the registry.
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, ACQUAINTANCE);
         }
         LoadSampling sampling = this.ownership.distribution().loadSampling();
@@ -298,20 +295,20 @@ final class HubRun {
         }
     }
 
-    /** The cluster is lost for good. */
+    /** Handle the permanent loss of the cluster. */
     private void end(String reason) {
-        log.error("hub {} has lost its cluster and stops all its children: {}", this.hubId, reason);
+        log.error("Hub {} has lost its cluster and is stopping all its children: {}", this.hubId, reason);
         this.gate.end(reason);
         this.listener.accept(new ProcessHubEvent.HubStopping(reason));
         post(new CoordinatorInput.Lost(reason));
-        // without waiting for the loop, which may have much to do
+        // Do not wait for the loop, which may have a backlog.
         this.threads.interruptAll();
         failAll();
     }
 
     /**
-     * Hands the children to other members, leaves the hub, and stops what is left.
-     * Returns when all have ended, at the latest a few seconds after the timeout.
+     * Hand over the children, leave the hub and stop the remaining children. Returns when
+     * all have stopped, at most a few seconds after the timeout.
      */
     void stop(Duration timeout) throws InterruptedException {
         drainOnce(timeout);
@@ -332,7 +329,7 @@ final class HubRun {
     private void drainOnce(Duration timeout) throws InterruptedException {
         if (!this.handedOver) {
             this.handedOver = true;
-            leave("it was told to");
+            leave("a stop was requested");
             this.drain.await(timeout);
         }
     }
@@ -373,12 +370,12 @@ final class HubRun {
     }
 
     /**
-     * Hands the children to other members. Completes when nothing is left here, and does
-     * nothing more if that is under way.
+     * Hand over the children, unless a drain is already in progress.
+     * @return a future that completes when the drain is complete
      */
     CompletableFuture<Void> drain() {
         if (this.gate.isOpen()) {
-            leave("it was told to drain");
+            leave("a drain was requested");
         }
         return this.drain.done();
     }
@@ -414,7 +411,7 @@ final class HubRun {
         return this.wishes;
     }
 
-    /** This member as all know it now. */
+    /** Return this member with its current status and weight. */
     Member localMember() {
         return this.coordinator.members()
             .stream()

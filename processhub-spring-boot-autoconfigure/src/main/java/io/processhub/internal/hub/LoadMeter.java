@@ -17,14 +17,16 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 import org.slf4j.Logger;
 
 /**
- * Measures how busy this JVM is, at fixed intervals on a thread of its own, and tells the
+ * Periodically samples the load of this JVM on a dedicated thread and posts it to the
  * hub's loop.
  */
 final class LoadMeter implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(LoadMeter.class);
 
-    /** So many virtual threads for each carrier that wait for it are a full queue. */
+    /**
+     * The number of queued virtual threads per carrier thread that counts as full load.
+     */
     private static final int FULL_QUEUE = 10;
 
     private final LoadAverage average;
@@ -36,9 +38,9 @@ final class LoadMeter implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor;
 
     /**
-     * Meter that measures from now on.
-     * @param children how many children this member has, compared with the others: 0.5 if
-     * as many as its share
+     * Create a meter and start sampling.
+     * @param children supplies the relative number of children on this member, which is
+     * 0.5 if it equals the average
      */
     LoadMeter(String hubId, LoadSampling sampling, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
         this.average = new LoadAverage(sampling);
@@ -54,8 +56,8 @@ final class LoadMeter implements AutoCloseable {
                     this.average.add(new LoadAverage.Sample(cpu(), queue(), this.children.getAsDouble(), memory()))));
         }
         catch (RuntimeException ex) {
-            // the executor would never measure again
-            log.debug("the load of this member could not be measured; tried again", ex);
+            // An exception would cancel all later executions.
+            log.debug("Failed to measure the load of this member; will retry", ex);
         }
     }
 

@@ -46,8 +46,9 @@ import io.processhub.runtime.QuorumGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hub on this member, which may be stopped and started again: for the others it is
- * another member each time, with a boot id of its own. May be used from any thread.
+ * The {@link Hub} on this member. It can be stopped and restarted; each start creates a
+ * {@link HubRun} with a new boot ID, which the other members see as a new member.
+ * Thread-safe.
  */
 public final class LocalHub implements Hub {
 
@@ -74,10 +75,10 @@ public final class LocalHub implements Hub {
     private boolean begun;
 
     /**
-     * Hub that is not started yet; {@link HubRun} tells what its other parts are for.
-     * @param weight share of the children this member takes, relative to the others
-     * @param labels what this member tells the others of itself
-     * @param application what it runs
+     * Create a hub that has not started. See {@link HubRun} for the other parameters.
+     * @param weight this member's share of the children, relative to the other members
+     * @param labels the labels that this member advertises
+     * @param application the application that this member runs
      */
     public LocalHub(HubSettings settings, double weight, Map<String, String> labels, Member.Application application,
             Cluster cluster, RegistryMap map, StateKeeping states, ChildTypes types, QuorumGuard guard, Arbiter arbiter,
@@ -103,19 +104,19 @@ public final class LocalHub implements Hub {
     }
 
     /**
-     * Begins to listen to the cluster, and waits a moment for the other members to
-     * introduce themselves, and to tell of the children there are.
-     * @throws IllegalStateException if a hub of the same id listens already, if the
-     * cluster is lost for good, or if children of the time before have not ended
+     * Start listening to the cluster, and wait briefly for the other members and the
+     * registry.
+     * @throws IllegalStateException if a hub with the same ID is already listening, the
+     * cluster is permanently lost, or children of the previous run have not stopped
      */
     public void start() throws InterruptedException {
         start(false);
     }
 
     /**
-     * Starts as {@link #start()} does.
-     * @param waits whether it takes no children until the application is up, or starts
-     * some
+     * Start the hub as {@link #start()} does.
+     * @param waits whether to cordon this member until the application is ready or starts
+     * a child
      */
     synchronized void start(boolean waits) throws InterruptedException {
         MemberId before = null;
@@ -127,27 +128,30 @@ public final class LocalHub implements Hub {
         this.run.start(before, waits, this.refreshes);
     }
 
-    /** Nobody else may run what a child of the time before still does. */
+    /**
+     * Check that the previous run has fully ended, so that no child runs twice.
+     * @return the member ID of the previous run
+     */
     private MemberId end(HubRun before) {
         before.gate().endedBecause().ifPresent((reason) -> {
-            throw new IllegalStateException("hub '" + this.hubId + "' cannot start again, its cluster is lost ("
-                    + reason + "): restart the application");
+            throw new IllegalStateException("Hub '" + this.hubId + "' cannot restart because it lost its cluster ("
+                    + reason + "). Restart the application.");
         });
         if (!before.threads().alive().isEmpty()) {
-            throw new IllegalStateException("hub '" + this.hubId + "' cannot start again while these children have not"
-                    + " stopped: " + before.threads().alive());
+            throw new IllegalStateException("Hub '" + this.hubId
+                    + "' cannot restart until these children have stopped: " + before.threads().alive());
         }
         return before.localMember().id();
     }
 
-    /** What it is since its last start. */
+    /** Return the current or most recent run. */
     HubRun run() {
         return this.run;
     }
 
     /**
-     * Hands the children to other members, leaves the hub, and stops what is left.
-     * Returns when all have ended, at the latest a few seconds after the timeout.
+     * Hand over the children, leave the hub and stop the remaining children. Returns when
+     * all have stopped, at most a few seconds after the timeout.
      */
     public void stop(Duration timeout) throws InterruptedException {
         this.run.stop(timeout);
@@ -157,7 +161,7 @@ public final class LocalHub implements Hub {
         return this.hubId;
     }
 
-    /** Whoever starts and stops the hub, with all that belongs to it. */
+    /** Set the lifecycle that starts and stops this hub and its sources. */
     void ledBy(HubLifecycle lifecycle) {
         this.lifecycle = lifecycle;
     }
@@ -175,16 +179,16 @@ public final class LocalHub implements Hub {
     private HubLifecycle leading() {
         HubLifecycle leading = this.lifecycle;
         if (leading == null) {
-            throw new IllegalStateException("hub '" + this.hubId + "' has no lifecycle yet");
+            throw new IllegalStateException("Hub '" + this.hubId + "' has no lifecycle yet");
         }
         return leading;
     }
 
-    /** Whoever starts children while the application starts says that it is up. */
+    /** Starting a child during application startup also lifts the startup cordon. */
     @Override
     public CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
         HubRun present = this.run;
-        // before, a start that is refused would count as the application's readiness
+        // Check first, so that a rejected start does not lift the cordon.
         present.gate().requireChanges();
         present.takeChildren();
         return present.requests().start(specs, errors, options);
@@ -227,22 +231,22 @@ public final class LocalHub implements Hub {
         changeWeight(localMember().id(), weight);
     }
 
-    /** Does what somebody asks for at the endpoint; the log says who that was. */
+    /** Run an endpoint action, attributing it to the named operator in the log. */
     public <T> T askedBy(String name, Supplier<T> action) {
         return OperatorCommandRouter.askedBy(name, action);
     }
 
-    /** Lets a member take no more children, or take them again. */
+    /** Cordon or uncordon any member. */
     public void cordon(MemberId member, boolean on) {
         this.run.wishes().fulfil(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
     }
 
-    /** Gives a member another share of the children. */
+    /** Change the weight of any member. */
     public void changeWeight(MemberId member, double weight) {
         this.run.wishes().fulfil(member, Operation.WEIGHT, weight);
     }
 
-    /** Has a member hand over all its children and leave the hub. */
+    /** Request that a member hands over all its children and leaves the hub. */
     public void drain(MemberId member) {
         this.run.wishes().fulfil(member, Operation.DRAIN, 1);
     }
@@ -309,17 +313,17 @@ public final class LocalHub implements Hub {
         return this.run.ownership();
     }
 
-    /** What became of the states that children here have kept since it started. */
+    /** Return this member's checkpoint counts since the hub started. */
     public CheckpointCounts checkpoints() {
         return this.run.threads().checkpoints();
     }
 
-    /** Children that have a thread here, whatever the registry says. */
+    /** Return the children that have a thread here, regardless of the registry. */
     public Set<ChildKey> alive() {
         return this.run.threads().alive();
     }
 
-    /** Stacks of children that compute without a pause, and should not. */
+    /** Return the stack traces of children that monopolize a carrier thread. */
     public Map<ChildKey, String> hogs() {
         return this.run.threads().hogs();
     }
@@ -329,12 +333,11 @@ public final class LocalHub implements Hub {
         return this.run.threads().monitor();
     }
 
-    /** How the inside of the hub fares. */
     public Vitals vitals() {
         return this.run.vitals();
     }
 
-    /** Return the peers that this member was told to join, if it has reached none. */
+    /** Return the configured peers if this member has reached none of them. */
     public List<String> unreachedPeers() {
         return this.cluster.unreachedPeers();
     }
@@ -364,7 +367,7 @@ public final class LocalHub implements Hub {
         return this.run.coordinator().quorum();
     }
 
-    /** Calls of the hub as it is when they are made; clients outlive a stop. */
+    /** Delegates each call to the current run, because clients outlive a restart. */
     private final class PresentCalls implements Calls {
 
         @Override

@@ -3,9 +3,10 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 
 /**
- * Longest round of the loop within the last half to whole minute, the one that is going
- * on included: so long had a signal to wait that came as it began. Written by the loop,
- * read by any thread. Times are those of {@link System#nanoTime()}.
+ * Tracks the longest round of the hub's loop in the last 30 to 60 seconds, including the
+ * current round. This is how long an input that arrived at the start of that round had to
+ * wait. Written by the loop and read by any thread. Times come from
+ * {@link System#nanoTime()}.
  */
 final class LoopLag {
 
@@ -42,7 +43,7 @@ final class LoopLag {
         return Duration.ofNanos(Math.max(current, Math.max(this.longest, this.longestBefore)));
     }
 
-    /** Begins the next window; forgets those that are over for longer than one. */
+    /** Start a new window if one is due, keeping only the immediately preceding one. */
     private void turn(long now) {
         long age = now - this.windowBegun;
         if (age >= WINDOW) {

@@ -12,9 +12,9 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * Signals for a hub's loop. Votes overtake everything else, since leases rest on how soon
- * they are answered, but never hold up the rest for longer than one round. Votes keep
- * their order, and so do the others. Any thread may post; one takes.
+ * The input queue of a hub's loop. Voting messages have priority, because leases depend
+ * on prompt responses, but delay other inputs by at most one round. Order is preserved
+ * within each of the two groups. Supports many producers and one consumer.
  */
 final class LoopQueue {
 
@@ -45,7 +45,7 @@ final class LoopQueue {
         return signal instanceof CoordinatorInput.Received(Message message) && message instanceof VotingMessage;
     }
 
-    /** What is to be decided on together; empty if nothing came within this time. */
+    /** Return the next batch, or an empty list if nothing arrives within the timeout. */
     List<CoordinatorInput> take(long nanos) throws InterruptedException {
         this.lock.lock();
         try {

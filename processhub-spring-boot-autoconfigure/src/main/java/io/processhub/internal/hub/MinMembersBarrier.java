@@ -14,10 +14,9 @@ import org.springframework.core.metrics.ApplicationStartup;
 import org.springframework.core.metrics.StartupStep;
 
 /**
- * Holds the hub back, and with it all children, until enough members are together or have
- * kept it waiting for too long. So members that start at the same moment, and that find
- * each other only later, do not each start the same children. Waits on the thread that
- * starts the application.
+ * Delays the start of the hub until enough members are connected or a timeout expires.
+ * This prevents members that start simultaneously, but discover each other only later,
+ * from each starting the same children. Blocks the application's startup thread.
  */
 public final class MinMembersBarrier implements SmartLifecycle, ApplicationStartupAware {
 
@@ -36,13 +35,12 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
     private volatile boolean running;
 
     /**
-     * Gathering of a member.
-     * @param members how many members are together, this one included
-     * @param enough how many of them are waited for
-     * @param longest how long they are waited for
-     * @param alive tells whoever asks for it that the application is alive, although it
-     * has not started yet: registries may list only those that are, and the others are
-     * waited for
+     * Create a barrier.
+     * @param members supplies the number of connected members, including this one
+     * @param enough the number of members to wait for
+     * @param longest the timeout
+     * @param alive marks the application as live although it is still starting, because a
+     * service registry may list only live instances
      */
     public MinMembersBarrier(IntSupplier members, int enough, Duration longest, Runnable alive) {
         this.members = members;
@@ -56,7 +54,10 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
         this.startup = startup;
     }
 
-    /** After the web server, which some directories want to see first; before the hub. */
+    /**
+     * Start before the hub but after the web server, which some service registries
+     * require.
+     */
     @Override
     public int getPhase() {
         return HubLifecycle.PHASE - 1;
@@ -73,13 +74,13 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
         if (isComplete()) {
             return;
         }
-        log.info("children wait until {} members are together, {} is; at most {}", this.enough, this.members.getAsInt(),
-                this.longest);
+        log.info("Waiting for {} members before starting children ({} connected, timeout {})", this.enough,
+                this.members.getAsInt(), this.longest);
         this.alive.run();
         if (!await()) {
             log.warn(
-                    "only {} of {} members are together after {}: children start without the others; if these run,"
-                            + " look whether they are listed where this one looks for them before they are ready",
+                    "Only {} of {} members are connected after {}. Starting children without the others. If they "
+                            + "are running, check that discovery lists members before they are ready.",
                     this.members.getAsInt(), this.enough, this.longest);
         }
     }
@@ -91,7 +92,7 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the member waited for others", ex);
+            throw new IllegalStateException("Interrupted while waiting for other members", ex);
         }
         finally {
             step.end();

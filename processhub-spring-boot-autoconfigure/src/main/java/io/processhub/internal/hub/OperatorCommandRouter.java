@@ -14,36 +14,35 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
- * What operators want of a member, whichever they ask: passed on to the one that is
- * meant, and done there. May be used from any thread.
+ * Routes an operator command to the member that it targets, and logs who requested it.
+ * Thread-safe.
  *
- * @param hubId for the log
- * @param self this member
- * @param members those it sees
- * @param settings what can change of this one
- * @param drain hands over its children
- * @param executor does what others pass on, which may take a moment
+ * @param members supplies the current members
+ * @param local executes a command on this member
+ * @param executor runs commands received from other members, which may block briefly
  */
 record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, Gate gate, Cluster cluster,
         ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
 
-    /** Who asks at the endpoint, while that is carried out. */
+    /** The name of the operator while an endpoint action runs. */
     private static final ScopedValue<String> ASKING = ScopedValue.newInstance();
 
-    /** Does what somebody asks for at the endpoint, whose name goes into the log. */
+    /** Run an endpoint action, attributing it to the named operator in the log. */
     static <T> T askedBy(String name, Supplier<T> action) {
         return ScopedValue.where(ASKING, name).call(action::get);
     }
 
-    /** Logs what is done because somebody wants it, and who that is. */
+    /** Log an action and who requested it. */
     static void note(String hubId, String what) {
-        log.info("hub {}: {}, as asked {}", hubId, what,
-                ASKING.isBound() ? "at the endpoint by " + ASKING.get() : "by the application");
+        log.info("Hub {}: Request to {} from {}", hubId, what,
+                ASKING.isBound() ? "endpoint user " + ASKING.get() : "the application");
     }
 
-    /** The same for what applications do all the time. */
+    /**
+     * Log an action that is routine for applications only if an operator requested it.
+     */
     static void noteIfOperator(String hubId, String what) {
         if (ASKING.isBound()) {
             note(hubId, what);
@@ -51,9 +50,9 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
     }
 
     /**
-     * Does it, or passes it on.
-     * @param weight share of the children, if that is to change
-     * @throws IllegalArgumentException if there is no such member, or no such share
+     * Execute a command on this member, or forward it to its target.
+     * @param weight the new weight, used only by a weight change
+     * @throws IllegalArgumentException if the member is unknown or the weight is invalid
      */
     void fulfil(MemberId member, Operate.Operation operation, double weight) {
         if (member.equals(this.self)) {
@@ -62,8 +61,8 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
         else {
             passOn(member, operation, weight);
         }
-        note(this.hubId, operation.name().toLowerCase(Locale.ROOT) + " " + member
-                + ((operation == Operate.Operation.WEIGHT) ? ": " + weight : ""));
+        note(this.hubId, (operation == Operate.Operation.WEIGHT) ? "set the weight of " + member + " to " + weight
+                : operation.name().toLowerCase(Locale.ROOT) + " " + member);
     }
 
     private void passOn(MemberId member, Operate.Operation operation, double weight) {
@@ -72,14 +71,15 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
             .stream()
             .filter((other) -> other.id().equals(member))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("member: " + member + " (expected: one that is here)"));
+            .orElseThrow(() -> new IllegalArgumentException("member: " + member + " (expected: a member of the hub)"));
         this.cluster.send(target.node(), new Operate(member, operation, target.withWeight(weight).weight()));
     }
 
-    /** Hears what was passed on. */
+    /** Handle a command forwarded by another member. */
     void hear(Operate wish) {
         if (wish.member().equals(this.self) && this.gate.isOpen()) {
-            log.info("hub {}: an operator has asked another member for this: {}", this.hubId, wish.operation());
+            log.info("Hub {}: Executing operator command {}, forwarded by another member", this.hubId,
+                    wish.operation());
             this.executor.execute(() -> this.local.accept(wish.operation(), wish.weight()));
         }
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of the application that wait for their results. What the application does with a
- * result runs on a virtual thread, never on the hub's loop.
+ * The futures of requests in flight. They are completed on virtual threads, so that
+ * application callbacks never run on the hub's loop.
  */
 final class PendingFutures<T> {
 
@@ -21,8 +21,8 @@ final class PendingFutures<T> {
     private final Map<Long, CompletableFuture<T>> open = new ConcurrentHashMap<>();
 
     /**
-     * Random in its upper half, so that no two members, nor two starts of one, ever
-     * number a call alike.
+     * The upper bits are random, so that request numbers are unique across members and
+     * runs.
      */
     private final AtomicLong number = new AtomicLong(ThreadLocalRandom.current().nextLong() & ~0xFFFFFFFL);
 
@@ -32,7 +32,6 @@ final class PendingFutures<T> {
         this.executor = executor;
     }
 
-    /** A call that was just begun. */
     record Call<T>(long number, CompletableFuture<T> future) {
     }
 
@@ -53,7 +52,7 @@ final class PendingFutures<T> {
         }
     }
 
-    /** Nobody answers any more, neither these calls nor later ones. */
+    /** Fail all pending and future requests. */
     void failAll(RuntimeException reason) {
         this.over = reason;
         for (long number : List.copyOf(this.open.keySet())) {

@@ -31,10 +31,7 @@ import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
-/**
- * What applications ask of a hub: looked at here, decided by its loop. May be used from
- * any thread.
- */
+/** Validates the application's requests and posts them to the hub's loop. Thread-safe. */
 final class Requests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -60,8 +57,8 @@ final class Requests {
     private final PendingFutures<Optional<String>> moves;
 
     /**
-     * Nothing is asked yet.
-     * @param executor runs what callers do with their results
+     * Create an instance without pending requests.
+     * @param executor completes the futures, and so runs the callers' callbacks
      */
     Requests(String hubId, Gate gate, ChildTypes types, RegistryView view, Executor executor,
             Consumer<CoordinatorInput> loop) {
@@ -76,22 +73,19 @@ final class Requests {
         this.moves = new PendingFutures<>(executor);
     }
 
-    /** Callers that wait for a start. */
     PendingFutures<StartResult> starts() {
         return this.starts;
     }
 
-    /** Callers that wait for a stop. */
     PendingFutures<StopResult> stops() {
         return this.stops;
     }
 
-    /** Callers that wait for changes of specs. */
     PendingFutures<UpdateResult> updates() {
         return this.updates;
     }
 
-    /** Callers that wait for a move. */
+    /** Return the pending moves, whose result is the reason for a failure, if any. */
     PendingFutures<Optional<String>> moves() {
         return this.moves;
     }
@@ -112,7 +106,7 @@ final class Requests {
                 : startNow(encoded, found, options);
     }
 
-    /** Perhaps nobody looks at the answer any more. */
+    /** Start after a commit. Logs a rejection, since the caller may ignore the future. */
     private CompletableFuture<StartResult> startLater(List<ChildSpec> specs, List<ChildError> errors,
             StartOptions options) {
         try {
@@ -121,7 +115,7 @@ final class Requests {
         }
         catch (HubNotRunningException | NoQuorumException ex) {
             if (options.logFailures()) {
-                log.warn("hub {}: not started after the commit: {}: {}", this.hubId,
+                log.warn("Hub {}: Failed to start {} after the commit: {}", this.hubId,
                         specs.stream().map(ChildSpec::key).toList(), ex.getMessage());
             }
             throw ex;
@@ -139,7 +133,7 @@ final class Requests {
                 ? answer.thenCompose((result) -> rollBack(call.number(), result)) : answer;
     }
 
-    /** Starts children of the configuration, each whatever becomes of the others. */
+    /** Start configured children, each independently of the others. */
     CompletableFuture<StartResult> startListed(List<ChildSpec> specs, boolean unlessStopped) {
         this.gate.requireRequests();
         List<ChildError> found = new ArrayList<>();
@@ -152,7 +146,7 @@ final class Requests {
 
     private StartResult logged(StartResult result) {
         if (!result.errors().stream().allMatch(ChildError.AlreadyExists.class::isInstance)) {
-            log.warn("hub {}: {}", this.hubId, new ChildStartException(result).getMessage());
+            log.warn("Hub {}: {}", this.hubId, new ChildStartException(result).getMessage());
         }
         return result;
     }
@@ -176,8 +170,8 @@ final class Requests {
     }
 
     /**
-     * Stops what was started, and sees to it that nothing comes later of what nobody has
-     * answered.
+     * If the request failed, stop the children that it started and cancel the starts
+     * whose outcome is still unknown.
      */
     private CompletableFuture<StartResult> rollBack(long call, StartResult result) {
         boolean doubtful = result.errors()
@@ -203,12 +197,12 @@ final class Requests {
         }
     }
 
-    /** Whether a child is there that was started by this call. */
+    /** Return whether the child exists and was started by this request. */
     private boolean isOf(ChildKey key, long call) {
         return this.view.find(key).filter((row) -> row.startId() == call).isPresent();
     }
 
-    /** A child that has ended by itself need not be stopped. */
+    /** Add the errors of the rollback, ignoring children that have already ended. */
     private static StartResult rolledBack(StartResult result, List<ChildError> failures) {
         List<ChildError> errors = new ArrayList<>(result.errors());
         failures.stream().filter((error) -> !(error instanceof ChildError.NotFound)).forEach(errors::add);
@@ -242,7 +236,7 @@ final class Requests {
         }));
     }
 
-    /** Of several holders, one where the child is parked. */
+    /** Restart a child, preferring a replica that is parked. */
     void restart(ChildKey key) {
         this.gate.requireChanges();
         Claim claim = this.view.find(key)
@@ -251,7 +245,7 @@ final class Requests {
                 .min(Comparator.comparing((Claim held) -> held.state() != Claim.State.FAILED)
                     .thenComparing(Claim::role)))
             .orElseThrow(() -> new IllegalArgumentException(
-                    "id: " + key + " (expected: the name of a child that a member holds)"));
+                    "id: " + key + " (expected: the ID of a child that is assigned to a member)"));
         OperatorCommandRouter.note(this.hubId, "restart child " + key + " on " + claim.member());
         this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
     }
@@ -275,7 +269,7 @@ final class Requests {
 
     void resetClusterSize(int members) {
         this.gate.requireOpen();
-        OperatorCommandRouter.note(this.hubId, "the cluster has " + members + " members from now on");
+        OperatorCommandRouter.note(this.hubId, "reset the cluster size to " + members);
         this.loop.accept(new CoordinatorInput.ResetClusterSize(members));
     }
 

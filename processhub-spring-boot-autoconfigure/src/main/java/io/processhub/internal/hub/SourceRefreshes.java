@@ -24,9 +24,9 @@ import io.processhub.internal.source.ChildSources;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refreshes that the application waits for. For each source, the member that polls it is
- * sent a request and responds with the versions of the records that it has changed
- * recently. The refresh is complete when the local registry has caught up with those.
+ * Refreshes the child sources and waits for the result. A request is sent to the member
+ * that polls each source, which responds with the versions of the records that it changed
+ * recently. The refresh completes when the local view has caught up with those versions.
  */
 final class SourceRefreshes {
 
@@ -91,8 +91,8 @@ final class SourceRefreshes {
         for (long attempt = 0; attempt < TIMEOUT.dividedBy(RESEND_INTERVAL); attempt++) {
             this.hub.run().gate().requireChanges();
             if (attempt == 1) {
-                // Members of earlier versions poll on this request only, and do not
-                // respond.
+                // Members of earlier versions understand only this request, and send no
+                // response.
                 this.hub.refresh();
             }
             Map<String, Member> pollers = ChildSources.pollers(this.hub);

@@ -15,9 +15,9 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry as applications and operators see it. Without a quorum, and when the hub
- * has ended, nobody writes down what becomes of the children of this member: then their
- * threads tell it. May be used from any thread.
+ * The registry as applications and operators see it. Without a quorum, or after the hub
+ * has stopped, the status of local children is no longer written to the registry, so it
+ * is derived from their threads instead. Thread-safe.
  */
 public final class StatusOverlayRegistry implements Hub.Registry {
 
@@ -30,8 +30,8 @@ public final class StatusOverlayRegistry implements Hub.Registry {
     private final BooleanSupplier kept;
 
     /**
-     * Registry of one member.
-     * @param kept whether the registry is told what becomes of the children here
+     * Create the view for one member.
+     * @param kept whether the status of local children is being written to the registry
      */
     StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, BooleanSupplier kept) {
         this.self = self;
@@ -40,7 +40,9 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         this.kept = kept;
     }
 
-    /** The row of a child, of a stopped one too; null if there is none. */
+    /**
+     * Return the record of a child, even a stopped one, or {@code null} if none exists.
+     */
     public @Nullable ChildRecord row(ChildKey key) {
         ChildRecord row = this.view.row(key);
         return (row == null || this.kept.getAsBoolean()) ? row : seen(row);

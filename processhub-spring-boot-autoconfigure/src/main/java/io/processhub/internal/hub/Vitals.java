@@ -9,19 +9,18 @@ import io.processhub.internal.protocol.StallStep;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the inside of a hub fares, as of now.
+ * A snapshot of a hub's internal health.
  *
- * @param loopLag longest time that something had to wait lately until the hub took note
- * of it
- * @param leaseRemaining how long children may still run unconfirmed, 0 if they may not;
- * null if no lease is needed
- * @param repairs rows that were found different on this member or in the registry map,
- * and mended, since the hub was made
- * @param arbiterTrouble why the database that says who votes does not answer, as a
- * clause; null if it does, or none is asked
- * @param arbitrated whether a database is asked who votes
- * @param stalled how many children should run and have not for 30 s, for each of
- * {@link #STALL_STEPS} that has any
+ * @param loopLag the longest time that an input recently waited for the hub's loop
+ * @param leaseRemaining how long children may run without a renewal (zero if the lease
+ * has expired), or {@code null} if no lease is needed
+ * @param repairs the number of inconsistent records repaired in the local view or the
+ * registry map since the hub started
+ * @param arbiterTrouble a clause that explains why the arbiter is unavailable, or {@code
+ * null} if it is available or not used
+ * @param arbitrated whether an arbiter decides the voter set
+ * @param stalled the number of children that should be running but have not run for 30 s,
+ * for each of the {@link #STALL_STEPS} that has any
  */
 public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterTrouble,
         boolean arbitrated, Map<String, Integer> stalled) {

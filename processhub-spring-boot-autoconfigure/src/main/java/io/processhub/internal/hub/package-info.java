@@ -1,89 +1,35 @@
 /**
- * <b>One member of a hub at work:</b> its loop, its life cycle, and what applications ask
- * of it. What is decided is up to {@code coordination}; this package carries it out.
- *
+ * Runs a hub on one member: its event loop, its lifecycle and the application's requests.
+ * The {@code coordination} package makes the decisions, and this package executes them.
+ * Start with {@link LocalHub} and {@link HubRun}.
  * <p>
- * <b>Which thread runs what</b>
+ * <b>Threading model</b>
  * <ul>
- * <li>{@link HubLoop}, one platform thread, owns the state of the hub, decides, and never
- * blocks. Strategies are asked on it, so they must not block either.</li>
- * <li>Each child has a thread for its {@code run}: a virtual one, or a platform thread if
- * its type says that it computes ({@code child.Incarnation}).</li>
- * <li>Each call to a child has a thread of the same kind, by default one after the other
- * ({@code child.ChildMailbox}).</li>
- * <li>Whatever waits for a store or a bean has a virtual thread of its own, and so have
- * each answer to a caller and each source of children.</li>
- * <li>Listeners hear of events on one virtual thread, in their order
- * ({@code event.EventQueue}); hooks have theirs ({@code event.HookLine}).</li>
- * <li>Hazelcast's threads bring messages, and carry out commands to rows.</li>
- * <li>Time limits of calls, the measuring of load, and the watches (over children that do
- * not end, carriers, Hazelcast and the start of the application) have small platform
- * threads, so that they work while children compute.</li>
+ * <li>{@link HubLoop} is a single platform thread that owns the hub's state and never
+ * blocks. Strategies are called on it, so they must not block either.</li>
+ * <li>Each child's {@code run} method has its own thread: a virtual thread, or a platform
+ * thread if the child type is CPU-bound.</li>
+ * <li>Each call to a child gets a thread of the same kind. By default, calls to one child
+ * run sequentially.</li>
+ * <li>Each child source, each completion of a caller's future and each operation that
+ * waits for a store or a bean gets a virtual thread.</li>
+ * <li>Listeners and hooks receive events in order on virtual threads.</li>
+ * <li>Hazelcast's threads deliver messages and execute registry commands.</li>
+ * <li>Call timeouts, load sampling and the watchdogs (for stuck children, carrier
+ * threads, Hazelcast and application startup) use platform threads, so that they keep
+ * working while children occupy all carrier threads.</li>
  * </ul>
- *
  * <p>
- * <b>The loop</b>
+ * <b>Design notes</b>
  * <ul>
- * <li>{@link HubLoop}, {@link LoopQueue}, {@link LoopLag}: the thread, what waits for it,
- * and how long</li>
- * <li>{@link EffectExecutor}: carries out effects</li>
- * <li>{@link ClusterEventDispatcher}: brings messages and members from the cluster</li>
- * <li>{@link CheckpointCleaner}, {@link FailureLog}: remove states, and log what was
- * survived</li>
- * </ul>
- *
- * <p>
- * <b>Life cycle</b>
- * <ul>
- * <li>{@link HubLifecycle}: starts and stops the hub with its application</li>
- * <li>{@link ChildrenLifecycle}: has it hand its children over before anything closes
- * that they may use</li>
- * <li>{@link LocalHub}: the hub, which may be stopped and started again</li>
- * <li>{@link HubRun}: from one start to the next stop, and all parts that work
- * meanwhile</li>
- * <li>{@link MemberSettings}, {@link OperatorCommandRouter}: what can change of this
- * member while it runs, and of others by an operator</li>
- * <li>{@link MinMembersBarrier}: waits for the first members</li>
- * <li>{@link Drain}: hands the children over before the member leaves</li>
- * </ul>
- *
- * <p>
- * <b>Requests</b>
- * <ul>
- * <li>{@link SourceRefreshes}: refreshes of sources that the application waits for</li>
- * <li>{@link Requests}, {@link Gate}: what applications ask for, if they may</li>
- * <li>{@link ArbiterCalls}: where a database says who votes</li>
- * <li>{@link PendingFutures}: who waits for results</li>
- * <li>{@link AfterCommit}: starts that wait for a transaction</li>
- * </ul>
- *
- * <p>
- * <b>Strategies as others ask them</b>
- * <ul>
- * <li>{@link GuardedStrategies}: beside the loop</li>
- * </ul>
- *
- * <p>
- * <b>What others see of it</b>
- * <ul>
- * <li>{@link HubParts}, {@link HubConfigSummary}: the hub for endpoints and meters</li>
- * <li>{@link StatusOverlayRegistry}: what children do, also where the registry is not
- * told</li>
- * <li>{@link HubStatsProvider}, {@link Vitals}, {@link LoadMeter}: how it fares</li>
- * </ul>
- *
- * <p>
- * <b>Why it is so</b>
- * <ul>
- * <li>Hazelcast's own shutdown hook is off. Children are handed over as the first thing
- * when the application closes: executors refuse work once they have heard of the
- * end.</li>
- * <li>The hub runs before the application is up, so that runners can ask it, but the
- * member is cordoned until then. A start by the application lifts that sooner: an only
- * member would have to refuse it otherwise.</li>
- * <li>A hub that is started again is another member, with a new boot id. Its node is the
- * same, so answers to its predecessor may still come: numbers of requests begin
- * 2<sup>40</sup> higher each time.</li>
+ * <li>Hazelcast's own shutdown hook is disabled. Children are handed over before anything
+ * else closes, because executors reject tasks once the context is closing.</li>
+ * <li>The hub starts before the application is ready, so that runners can use it, but the
+ * member is cordoned until then. Starting a child lifts the cordon early, since a sole
+ * member would otherwise have to reject the start.</li>
+ * <li>A restarted hub is a new member with a new boot ID. It uses the same node, so
+ * responses to the previous run may still arrive. Request numbers therefore start
+ * 2<sup>40</sup> higher in each run.</li>
  * </ul>
  */
 @NullMarked

@@ -4,11 +4,11 @@ import io.processhub.DistributionStrategy;
 import io.processhub.RedundancyStrategy;
 
 /**
- * The strategies that say who has a child. If they are not the same on all members,
- * children move to and fro.
+ * The strategies that determine where a child runs. If they differ between members,
+ * children move back and forth.
  *
- * @param distribution who owns a child
- * @param redundancy how many replicas it has
+ * @param distribution selects the owners of a child
+ * @param redundancy determines the number of replicas
  */
 public record OwnerStrategies(DistributionStrategy distribution, RedundancyStrategy redundancy) {
 

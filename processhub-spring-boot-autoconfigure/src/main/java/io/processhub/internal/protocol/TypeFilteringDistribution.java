@@ -18,14 +18,14 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a strategy only about members that can run the children in question: those whose
- * application has their types. Mostly these are all, and the strategy is asked once.
+ * Restricts a distribution strategy to the members whose application has a child's type.
+ * Usually all members have all types, and the strategy is called only once.
  *
- * @param strategy that is asked
+ * @param strategy the delegate
  */
 public record TypeFilteringDistribution(DistributionStrategy strategy) implements DistributionStrategy {
 
-    /** Children that the same members can run, and these members. */
+    /** A set of members and the children that exactly those members can run. */
     private record Group(List<Member> members, List<ChildSpec> specs) {
     }
 
@@ -38,7 +38,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         return groups;
     }
 
-    /** One for all types that the same members know. */
+    /** Return the group for a type. Types that the same members have share a group. */
     private static Group group(String type, List<Member> members, List<Group> groups) {
         List<Member> able = members.stream().allMatch((member) -> member.knows(type)) ? members
                 : members.stream().filter((member) -> member.knows(type)).toList();
@@ -49,9 +49,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         });
     }
 
-    /**
-     * A context in which there are these members only, and children that they can run.
-     */
+    /** A context restricted to the given members and the children that they can run. */
     private record Among(List<Member> members, DistributionContext context) implements DistributionContext {
 
         @Override
@@ -107,7 +105,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
             return this.strategy.refusals(specs, context);
         }
         return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), new Among(group.members(), context)),
-                (spec) -> "no member that takes children has its type '" + spec.type() + "'");
+                (spec) -> "no member that accepts children has its type '" + spec.type() + "'");
     }
 
     /** Call the strategy for each group that has members; strategies may rely on that. */

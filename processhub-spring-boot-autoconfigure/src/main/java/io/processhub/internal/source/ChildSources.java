@@ -20,14 +20,14 @@ import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sources of a hub: beans of the application, and its configuration. Each is asked by
- * one member of the cluster, at an interval, when members have come or gone, and when
- * somebody wants it. A member that takes over from another one begins at once, and needs
- * to know nothing of what that one did.
+ * Runs the children that the application declares, in {@code processhub.children} or
+ * through {@link ChildSource} beans. One member polls each source: periodically, after
+ * membership changes and on request. Polling is stateless, so another member can take
+ * over immediately.
  */
 public final class ChildSources implements HubListener {
 
-    /** Name of the configuration as a source. */
+    /** The source name of the configured children. */
     public static final String CONFIGURATION = "processhub.children";
 
     private final List<ChildSpec> configured;
@@ -45,10 +45,11 @@ public final class ChildSources implements HubListener {
     private volatile List<SourceLoop> loops = List.of();
 
     /**
-     * Sources that nobody asks yet.
-     * @param configured children of the configuration
-     * @param sources finds the others by their names; they may need the hub themselves
-     * @param events hears of answers that are not believed
+     * Create an instance that does not poll yet.
+     * @param configured the children listed in {@code processhub.children}
+     * @param sources supplies the source beans by name; lazy, because they may depend on
+     * the hub
+     * @param events notified when a poll fails or its removals are withheld
      */
     public ChildSources(List<ChildSpec> configured, Supplier<Map<String, ChildSource>> sources, ChildTypes types,
             SourceSettings settings, HubListener events) {

@@ -14,24 +14,24 @@ import io.processhub.ChildSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what the children that run differ from those that a source has named.
+ * The difference between the registered children and those that a source returned.
  *
- * @param missing children to be started
- * @param changed children that run in another way than they should
- * @param retyped children that run as another type, and have to be stopped first
- * @param gone children of the source that it does not name any more
- * @param foreign why some cannot be had: they belong to other sources
+ * @param missing the children to start
+ * @param changed the children whose spec has changed
+ * @param retyped the children whose type has changed, which must be stopped first
+ * @param gone the children that the source no longer returns
+ * @param foreign errors for children that belong to another source
  */
 record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKey> retyped, List<ChildKey> gone,
         List<ChildError> foreign) {
 
     /**
-     * Compares. What has happened to a child since the source was asked is newer than its
-     * answer, and left alone.
-     * @param name name of the source
-     * @param before rows of its children before it was asked
-     * @param registry finds the row of a child as it is now
-     * @param mandate what may be done
+     * Compute the difference. Children that changed after the poll began are left alone,
+     * because the registry is then newer than the result.
+     * @param name the name of the source
+     * @param before the records of the source's children before the poll
+     * @param registry looks up the current record of a child
+     * @param mandate the changes that this member may make
      */
     static Difference between(String name, Map<ChildKey, ChildRecord> before, SourceSnapshot answer,
             Function<ChildKey, Optional<ChildRecord>> registry, PollPermission mandate) {
@@ -60,7 +60,7 @@ record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKe
             return;
         }
         if (owner != null && !owner.equals(name)) {
-            this.foreign.add(new ChildError.Refused(wanted.key(), "it belongs to the source '" + owner + "' already"));
+            this.foreign.add(new ChildError.Refused(wanted.key(), "it already belongs to the source '" + owner + "'"));
         }
         else if (row.spec().type().equals(wanted.type())) {
             this.changed.add(wanted);

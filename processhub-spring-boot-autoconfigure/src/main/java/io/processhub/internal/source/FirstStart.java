@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Start of the children that the application's configuration names: as soon as there is a
- * quorum, if one is needed, and again until it is known what became of each. On a thread
- * of its own.
+ * Starts the children listed in {@code processhub.children}, once on every member. Waits
+ * for a quorum on its own thread and retries until the outcome for each child is known.
+ * Unlike a {@link SourceLoop}, it does not later restart children that are stopped.
  */
 public final class FirstStart {
 
@@ -56,21 +56,23 @@ public final class FirstStart {
 
     private int stopped;
 
-    /** Starts children, and logs nothing: what fails is reported once, at the end. */
+    /** Starts children without logging, so that failures are reported once at the end. */
     public interface Starter {
 
         /**
-         * Answers when it is known what became of each, or the time of a start is over.
-         * @param unlessStopped whether those that the registry knows as stopped stay so
+         * Start the children. The future completes when all outcomes are known or the
+         * request times out.
+         * @param unlessStopped whether to skip children that the registry records as
+         * stopped
          */
         CompletableFuture<StartResult> start(List<ChildSpec> specs, boolean unlessStopped);
 
     }
 
     /**
-     * Start that has not begun.
-     * @param store where it stands which of the children were stopped in an earlier life;
-     * null if nothing outlives all members
+     * Create an instance that has not begun.
+     * @param store records which children were stopped before the cluster restarted, or
+     * {@code null} if children are not durable
      */
     public FirstStart(Hub hub, Starter starter, List<ChildSpec> children, @Nullable RegistryStore store) {
         this.hub = hub;
@@ -86,7 +88,7 @@ public final class FirstStart {
         }
     }
 
-    /** Asks for no more starts. */
+    /** Stop retrying. */
     public void end() {
         this.thread.interrupt();
     }
@@ -94,11 +96,11 @@ public final class FirstStart {
     private void run() {
         try {
             if (!this.hub.quorum().held()) {
-                log.info("processhub.children: {} wait for a quorum", this.open.size());
+                log.info("Waiting for a quorum to start {} children from processhub.children", this.open.size());
             }
             while (!this.open.isEmpty()) {
                 awaitQuorum();
-                // each time: somebody may have stopped one since
+                // Query the store on every attempt: a child may have been stopped since.
                 if ((this.store == null || isFreed(this.store)) && !this.open.isEmpty()) {
                     attempt();
                 }
@@ -109,22 +111,24 @@ public final class FirstStart {
             report();
         }
         catch (InterruptedException | HubNotRunningException ex) {
-            log.info("processhub.children: {} not started, the hub stops", this.open.size());
+            log.info("The hub is stopping; {} children from processhub.children were not started", this.open.size());
         }
         catch (RuntimeException | Error ex) {
-            log.error("the children of processhub.children were not started;"
-                    + " start them by ProcessHubTemplate, or restart the application", ex);
+            log.error("Failed to start the children from processhub.children. "
+                    + "Start them with ProcessHubTemplate, or restart the application.", ex);
         }
     }
 
-    /** A start would wait, too, but not heed what is stopped meanwhile. */
+    /**
+     * Wait here, because a waiting start request would miss stops made in the meantime.
+     */
     private void awaitQuorum() throws InterruptedException {
         while (this.hub.isAlive() && !this.hub.quorum().held()) {
             Thread.sleep(BETWEEN_LOOKS);
         }
     }
 
-    /** Frees those that somebody has stopped; answers false if that is not known yet. */
+    /** Skip the children that were stopped. Returns {@code false} if the store fails. */
     private boolean isFreed(RegistryStore store) {
         try {
             Set<ChildKey> stopped = store.stopped(this.open.keySet());
@@ -133,18 +137,19 @@ public final class FirstStart {
             return true;
         }
         catch (NotStoredException ex) {
-            log.warn("processhub.children: {} wait, {}", this.open.size(), ex.getMessage());
+            log.warn("Cannot start {} children from processhub.children yet; will retry: {}", this.open.size(),
+                    ex.getMessage());
             return false;
         }
     }
 
     private void attempt() {
         try {
-            // the registry knows of stops that have come since the store was asked
+            // The registry knows of stops that occurred after the store was queried.
             take(this.starter.start(List.copyOf(this.open.values()), this.store != null).join());
         }
         catch (NoQuorumException ex) {
-            log.debug("processhub.children: refused", ex);
+            log.debug("No quorum to start the children from processhub.children; will retry", ex);
         }
         catch (CompletionException ex) {
             throw (ex.getCause() instanceof ProcessHubException reason) ? reason : ex;
@@ -171,11 +176,14 @@ public final class FirstStart {
     }
 
     private void report() {
-        log.info("processhub.children: {} started, {} exist already{}", this.started, this.known,
-                (this.stopped > 0) ? ", " + this.stopped + " stay stopped" : "");
-        this.errors.forEach((error) -> log.error(
-                "processhub.children: {}; start it by ProcessHubTemplate, or restart the application",
-                error.message()));
+        log.info("Children from processhub.children: {} started, {} already existed{}", this.started, this.known,
+                (this.stopped > 0) ? ", " + this.stopped + " remain stopped" : "");
+        this.errors
+            .forEach(
+                    (error) -> log.error(
+                            "Failed to start a child from processhub.children: {}. "
+                                    + "Start it with ProcessHubTemplate, or restart the application.",
+                            error.message()));
     }
 
 }

@@ -8,15 +8,17 @@ import java.util.Map;
 import io.processhub.ChildKey;
 
 /**
- * The children that a source no longer returns, and for how many polls in a row. Decides
- * which of them may be stopped.
+ * Counts for how many consecutive polls each child has been missing from a source, and
+ * decides which of them may be stopped.
  */
 final class MissingChildren {
 
-    /** Number of polls in a row that confirm a removal. */
+    /** The number of consecutive polls that confirm a removal. */
     static final int CONFIRMATIONS = 3;
 
-    /** In a set up to this size, a large share is no sign of a wrong result. */
+    /**
+     * Up to this many children, removing a large share does not suggest a wrong result.
+     */
     private static final int SMALL_SET = 10;
 
     /** Refreshes in quick succession must not confirm a table that is being reloaded. */
@@ -58,7 +60,10 @@ final class MissingChildren {
         }).toList();
     }
 
-    /** Return the time until the next poll: sooner if only time is missing to confirm. */
+    /**
+     * Return the time until the next poll, which is shortened if a removal has enough
+     * confirmations and waits only for {@link #MIN_ABSENCE}.
+     */
     long nanosUntilNextPoll(long nowNanos) {
         return this.absences.values()
             .stream()

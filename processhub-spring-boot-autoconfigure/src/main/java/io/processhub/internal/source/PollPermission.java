@@ -2,23 +2,23 @@ package io.processhub.internal.source;
 
 import io.processhub.ChildRecord;
 
-/** What this member may do for a source. */
+/** Defines whether this member polls a source and which changes it may apply. */
 interface PollPermission {
 
-    /** Whether it is up to this member to ask. */
+    /** Return whether this member is the one that polls the source. */
     boolean isHeld();
 
-    /** Whether it starts what is missing, and takes in children without a source. */
+    /** Return whether to start missing children and adopt children without a source. */
     default boolean starts() {
         return true;
     }
 
-    /** Whether it stops what is not named any more. */
+    /** Return whether to stop children that the source no longer returns. */
     default boolean stops() {
         return true;
     }
 
-    /** Whether a child may be changed where it runs. */
+    /** Return whether the child may be updated on the members that currently run it. */
     default boolean mayChange(ChildRecord row) {
         return true;
     }

@@ -11,7 +11,7 @@ import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 
-/** To whom it is up to ask a source: to one of the members that have it. */
+/** Selects the member that polls a source, among the members that have the source. */
 final class PollerElection {
 
     private final Hub hub;
@@ -24,7 +24,7 @@ final class PollerElection {
         return this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
     }
 
-    /** For a source of the application: up to the eldest member of its oldest version. */
+    /** A source bean is polled by the oldest member of the oldest application version. */
     PollPermission ofApplication(String source) {
         return () -> {
             Member poller = pollers().get(source);
@@ -42,9 +42,9 @@ final class PollerElection {
     }
 
     /**
-     * For the configuration: up to the eldest member of its newest version. What is
-     * missing was started with each member.
-     * @param stopUnlisted whether children end that nobody lists any more
+     * The configuration is polled by the oldest member of the newest application version.
+     * Missing children are left to {@link FirstStart}.
+     * @param stopUnlisted whether to stop children that no member lists any more
      */
     PollPermission ofConfiguration(boolean stopUnlisted) {
         return new PollPermission() {

@@ -38,23 +38,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks one source again and again, while it is up to this member, and has happen what
- * follows. On a virtual thread of its own: a source that keeps silent holds up no other.
+ * Polls one source while this member is elected to do so, and applies the differences.
+ * Each source has its own virtual thread, so a blocked source does not delay the others.
  */
 final class SourceLoop {
 
     private static final Logger log = EscapingLogger.of(SourceLoop.class);
 
-    /** Most children in one call. */
+    /** The maximum number of children in one request. */
     private static final int BATCH = 1000;
 
-    /** Bounds what a blocked source accumulates. Senders repeat their requests. */
+    /** Limits the requests that queue up for a blocked source. Senders retry. */
     private static final int MAX_REQUESTS = 10_000;
 
     /** Changes this recent may not have reached the member that waits for a refresh. */
     private static final Duration RECENT = Duration.ofSeconds(30);
 
-    /** Bounds the response to a refresh. Older changes were published earlier. */
+    /** Limits the size of a refresh response. Older changes were published earlier. */
     private static final int MAX_REPORTED = 1000;
 
     private final String name;
@@ -73,12 +73,12 @@ final class SourceLoop {
 
     private final Consumer<ProcessHubEvent> events;
 
-    /** A permit for each wish to ask soon. */
+    /** Holds a permit for each request to poll early. */
     private final Semaphore wishes = new Semaphore(1);
 
     private final Thread thread;
 
-    /** Stopped so that they can start as another type; nobody else would do that. */
+    /** Children stopped for a type change, which only this loop will start again. */
     private final Set<ChildKey> retyped = new HashSet<>();
 
     private final MissingChildren missing;
@@ -89,7 +89,7 @@ final class SourceLoop {
     /** When children were last started, changed or stopped, oldest first. */
     private final SequencedMap<ChildKey, Long> changedAt = new LinkedHashMap<>();
 
-    /** What was said last, so that it is not said again every time. */
+    /** The problem that was logged last, to avoid repeating it on every poll. */
     private String reported = "";
 
     private volatile @Nullable String problem;
@@ -126,7 +126,7 @@ final class SourceLoop {
 
     }
 
-    /** Asks soon. Does not wait. */
+    /** Request an early poll, without waiting for it. */
     void wake() {
         this.wishes.release();
     }
@@ -171,7 +171,7 @@ final class SourceLoop {
             }
         }
         catch (InterruptedException ex) {
-            log.debug("source {} is asked no more", this.name);
+            log.debug("Stopped polling source {}", this.name);
         }
     }
 
@@ -194,11 +194,12 @@ final class SourceLoop {
             return ask();
         }
         catch (ProcessHubException ex) {
-            log.debug("source {}: done again later", this.name, ex);
+            log.debug("Failed to apply the result of source {}; will retry", this.name, ex);
             return Outcome.UNFINISHED;
         }
         catch (RuntimeException | Error ex) {
-            log.error("source {}: its children stay as they are", this.name, ex);
+            log.error("Failed to process source {}. Its children keep running until a later poll succeeds.", this.name,
+                    ex);
             this.problem = "It failed: " + ex;
             return new Outcome(true, ex.toString());
         }
@@ -219,7 +220,7 @@ final class SourceLoop {
             if (!isDue()) {
                 return Outcome.UNFINISHED;
             }
-            doubt(before.size(), before.size(), "it failed: " + ex, ex);
+            doubt(before.size(), before.size(), "the poll failed: " + ex, ex);
             return new Outcome(true, ex.toString());
         }
         Duration taken = Duration.ofNanos(System.nanoTime() - begun);
@@ -284,7 +285,7 @@ final class SourceLoop {
         StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
         int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
             errors.addAll(result.errors());
-            // from now on it is stopped for other reasons
+            // The type change is complete, so a later stop must not be undone.
             this.retyped.removeAll(result.started().keySet());
             result.errors()
                 .stream()
@@ -294,8 +295,8 @@ final class SourceLoop {
             return result.started().size();
         });
         if (started + changed + stopped > 0) {
-            log.info("source {}: {} children, {} started, {} changed, {} stopped", this.name, answer.specs().size(),
-                    started, changed, stopped);
+            log.info("Source {} returned {} children: {} started, {} changed, {} stopped", this.name,
+                    answer.specs().size(), started, changed, stopped);
         }
         report(errors);
         Long now = System.nanoTime();
@@ -323,7 +324,7 @@ final class SourceLoop {
                 || error instanceof ChildError.NotStored;
     }
 
-    /** What may be stopped of the children that are not named any more. */
+    /** Return the missing children that may be stopped now, and report the others. */
     private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
         List<ChildKey> candidates = this.mandate.stops() ? gone : List.of();
         boolean late = taken.compareTo(this.settings.interval()) > 0;
@@ -333,10 +334,10 @@ final class SourceLoop {
         }
         else {
             String reason = late
-                    ? "its answer took " + taken.toSeconds()
-                            + " s, longer than processhub.sources.interval, and may be out of date"
-                    : "it names " + (all - gone.size()) + " of its " + all
-                            + " children now, and more are missing than processhub.sources.max-stopped-share allows";
+                    ? "the poll took " + taken.toSeconds()
+                            + " s, longer than processhub.sources.interval, so its result may be out of date"
+                    : "the source returned " + (all - gone.size()) + " of its " + all
+                            + " children, so more are missing than processhub.sources.max-stopped-share allows";
             String next = (this.settings.maxStoppedShare() == 0) ? "; stop them manually to confirm"
                     : "; a child is stopped when it is missing from " + MissingChildren.CONFIRMATIONS
                             + " polls in a row";
@@ -350,14 +351,21 @@ final class SourceLoop {
         this.reported = "";
     }
 
-    /** Told when it begins, and when it changes. */
+    /** Report a failed poll or withheld stops, when the problem begins or changes. */
     private void doubt(int all, int missing, String reason, @Nullable Throwable failure) {
         this.problem = (failure != null) ? "It failed: " + failure
                 : missing + " children are not stopped yet: " + reason;
         String said = missing + ": " + ((failure != null) ? failure.getClass() : reason.replaceAll("\\d+", ""));
         if (!said.equals(this.reported)) {
             this.reported = said;
-            log.warn("source {}: no child is stopped, {}", this.name, reason, failure);
+            if (failure != null) {
+                log.warn("Failed to poll source {}. Its {} children keep running, and the hub will poll again.",
+                        this.name, all, failure);
+            }
+            else {
+                log.warn("Source {} no longer returns {} children, but they keep running for now: {}", this.name,
+                        missing, reason);
+            }
             this.events.accept(new ProcessHubEvent.SourceDoubted(this.name, all, missing, reason));
         }
     }
@@ -387,7 +395,7 @@ final class SourceLoop {
         }
     }
 
-    /** What was said of a child is not said again while it stays so. */
+    /** Log the errors that the previous poll did not already log. */
     private void report(List<ChildError> errors) {
         List<String> said = errors.stream()
             .filter((error) -> !(error instanceof ChildError.AlreadyExists))
@@ -396,7 +404,7 @@ final class SourceLoop {
         List<String> news = said.stream().filter((message) -> !this.failures.contains(message)).toList();
         this.failures = said;
         if (!news.isEmpty()) {
-            log.warn("source {}: {} children are not as they should be: {}", this.name, said.size(),
+            log.warn("Source {}: Failed to start, update or stop {} children: {}", this.name, said.size(),
                     String.join("; ", news.subList(0, Math.min(3, news.size()))));
         }
     }

@@ -3,13 +3,13 @@ package io.processhub.internal.source;
 import java.time.Duration;
 
 /**
- * When sources are asked, and how much is believed.
+ * The settings for polling child sources.
  *
- * @param interval time between two polls; removals in a slower result need confirmation
- * @param maxStoppedShare largest share of the children of a source that one poll may stop
+ * @param interval the time between two polls; removals in a slower result need
+ * confirmation
+ * @param maxStoppedShare the largest share of a source's children that one poll may stop
  * without confirmation, from 0 to 1
- * @param stopUnlisted whether a child of the configuration ends when no member lists it
- * any more
+ * @param stopUnlisted whether to stop a configured child when no member lists it any more
  */
 public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted) {
 
@@ -24,7 +24,9 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
         }
     }
 
-    /** For a source whose answers are never wrong. */
+    /**
+     * Return settings that allow removals of any size, for a source that is never wrong.
+     */
     SourceSettings believingAll() {
         return new SourceSettings(this.interval, 1, this.stopUnlisted);
     }

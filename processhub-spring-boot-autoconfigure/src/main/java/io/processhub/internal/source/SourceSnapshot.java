@@ -19,17 +19,17 @@ import io.processhub.Json;
 import io.processhub.internal.type.ChildTypes;
 
 /**
- * What a source has said.
+ * The result of one poll.
  *
- * @param specs what should run, as it stands in the registry
- * @param named keys of all children that it has named, of those that cannot run too
- * @param errors what is wrong with the others
+ * @param specs the valid specs, with their arguments encoded as in the registry
+ * @param named the keys of all returned children, including invalid ones
+ * @param errors the errors of the invalid children
  */
 record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<ChildError> errors) {
 
     /**
-     * Asks a source.
-     * @throws Exception if it does not know
+     * Poll a source.
+     * @throws Exception if the source fails
      */
     static SourceSnapshot of(String name, ChildSource source, ChildTypes types) throws Exception {
         SourceSnapshot answer = new SourceSnapshot(new LinkedHashMap<>(), new LinkedHashSet<>(), new ArrayList<>());
@@ -40,8 +40,8 @@ record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<
     }
 
     /**
-     * Has arguments as they stand in the registry if they mean the same: no child is to
-     * be started anew because another member has written them.
+     * Adopt the registry's encoding of arguments that are equivalent, so that a child is
+     * not restarted only because another member serialized them differently.
      */
     void follow(Function<ChildKey, Optional<ChildRecord>> registry, ChildTypes types) {
         this.specs.replaceAll((key, spec) -> registry.apply(key)

@@ -82,9 +82,9 @@ class TenantsTest {
     private static void failEmptyAndLinger(ProcessHubTemplate hub, Postgres postgres, JdbcClient table) {
         Map<String, String> before = Map.copyOf(TenantFeed.RUNNING);
         table.sql("alter table tenant rename to hidden").update();
-        awaitDoubt((doubt) -> doubt.reason().startsWith("it failed"));
+        awaitDoubt((doubt) -> doubt.reason().startsWith("the poll failed"));
         table.sql("create table tenant (like hidden)").update();
-        awaitDoubt((doubt) -> doubt.missing() == TENANTS && doubt.reason().startsWith("it names 0 of"));
+        awaitDoubt((doubt) -> doubt.missing() == TENANTS && doubt.reason().startsWith("the source returned 0 of"));
         table.sql("drop table tenant").update();
         table.sql("alter table hidden rename to tenant").update();
         SingleConnectionDataSource own = new SingleConnectionDataSource(postgres.url(), true);
@@ -101,7 +101,7 @@ class TenantsTest {
         assertThat(TenantFeed.RUNNING).isEqualTo(before);
         transaction.sql("commit").update();
         own.destroy();
-        awaitDoubt((doubt) -> doubt.missing() == CHANGED && doubt.reason().startsWith("its answer took"));
+        awaitDoubt((doubt) -> doubt.missing() == CHANGED && doubt.reason().startsWith("the poll took"));
         awaitTable(table);
         hub.refresh();
         assertThat(TenantFeed.RUNNING).hasSize(TENANTS - CHANGED);

@@ -88,7 +88,7 @@ class MovesEndpointTest {
         assertThat(moves(target, "?member=" + this.members.getFirst().encodedId())).isEmpty();
         assertThat(moves(target, "?member=" + target.encodedId())).hasSize(1);
         assertThat(moves(target, "?id=nobody")).isEmpty();
-        String asked = ", as asked at the endpoint by anonymous";
+        String asked = " from endpoint user anonymous";
         assertThat(output).contains("move child " + id + " to " + target.id() + asked);
         await().untilAsserted(() -> assertThat(output)
             .contains("Children moved from " + source.id() + " to " + target.id() + ": 1 [" + id + "]"));
@@ -101,9 +101,8 @@ class MovesEndpointTest {
         source.hub().uncordon();
         assertThat(output).contains("restart child " + id + " on " + target.id() + asked,
                 " cordon " + source.id() + asked, " uncordon " + source.id() + asked, "pause moves" + asked,
-                "resume moves" + asked, "rebalance" + asked, "weight " + target.id() + ": 2.0" + asked,
-                "the cluster has 3 members from now on" + asked,
-                " uncordon " + source.id() + ", as asked by the application");
+                "resume moves" + asked, "rebalance" + asked, "set the weight of " + target.id() + " to 2.0" + asked,
+                "reset the cluster size to 3" + asked, " uncordon " + source.id() + " from the application");
     }
 
     @Tag("long")
@@ -119,8 +118,8 @@ class MovesEndpointTest {
         await().until(() -> WebMember.Stubborn.RUNNING.contains("deaf"));
         others.getFirst().post("/processhub/default/drain", "{\"member\": \"" + leaving.id() + "\"}");
         await().atMost(Duration.ofSeconds(30))
-            .until(() -> output.getOut().contains("but these still run though they were told to stop"));
-        assertThat(output).contains("keep it from leaving: [deaf]");
+            .until(() -> output.getOut().contains("It cannot leave until these children have stopped"));
+        assertThat(output).contains("have stopped: [deaf]");
         await().untilAsserted(() -> {
             assertThat(others).allSatisfy((member) -> {
                 assertThat(

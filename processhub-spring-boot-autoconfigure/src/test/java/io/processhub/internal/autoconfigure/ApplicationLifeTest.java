@@ -136,7 +136,7 @@ class ApplicationLifeTest {
                 assertThat(other.waitFor()).isEqualTo(128 + 15);
                 await().atMost(Applications.LONG)
                     .untilAsserted(() -> assertThat(hub.children(Scope.LOCAL)).hasSize(CHILDREN));
-                assertThat(log).content().contains("leaves after").doesNotContain("before all its children", "failed");
+                assertThat(log).content().contains("Leaving after").doesNotContain("before all children", "failed");
                 assertThat(FAILURES).isEmpty();
             }
             finally {

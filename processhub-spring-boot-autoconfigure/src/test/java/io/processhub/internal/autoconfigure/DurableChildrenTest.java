@@ -133,7 +133,8 @@ class DurableChildrenTest {
         await().atMost(Applications.LONG).until(() -> Lodger.isRunning(this.house, "new"));
         this.applications.close();
         again.stop();
-        assertThat(output).contains("1 of 1 commands not carried out: The processhub.durability database").doesNotContain("ERROR");
+        assertThat(output).contains("1 of 1 registry commands were rejected: The processhub.durability database")
+            .doesNotContain("ERROR");
     }
 
     /**

@@ -53,7 +53,7 @@ class ForgedLinesTest {
         assertThatThrownBy(() -> hub.ask("liar" + LIE, "fail", String.class).get(30, TimeUnit.SECONDS));
         hub.tell("liar" + LIE, "end");
         await().atMost(Applications.LONG)
-            .untilAsserted(() -> assertThat(output).contains("hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
+            .untilAsserted(() -> assertThat(output).contains("Hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
                     "threw an exception while handling", "a line of its own", "no longer"));
         hub.stop("liar" + LIE).get(30, TimeUnit.SECONDS);
         this.applications.close();

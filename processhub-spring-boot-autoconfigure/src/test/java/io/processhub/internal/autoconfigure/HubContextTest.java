@@ -116,7 +116,7 @@ class HubContextTest {
         ProcessHubTemplate one = application(children).getBean(ProcessHubTemplate.class);
         await().until(() -> one.find("a").isPresent());
         application(children);
-        await().untilAsserted(() -> assertThat(output).contains("processhub.children: 0 started, 1 exist already"));
+        await().untilAsserted(() -> assertThat(output).contains("processhub.children: 0 started, 1 already existed"));
         assertThat(output).doesNotContain("ERROR");
     }
 

@@ -230,13 +230,13 @@ class PartitionToleranceTest {
                     "processhub.children[0].type=ticker", "processhub.children[0].args.interval=1h");
         member.run((first) -> {
             assertThat(first).hasNotFailed();
-            await().untilAsserted(() -> assertThat(output).contains("processhub.children: 1 wait for a quorum"));
+            await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 1 children"));
             assertThat(first.getBean(ProcessHubTemplate.class).find("a")).isEmpty();
             member.run((second) -> {
                 await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(second.getBean(ProcessHubTemplate.class).find("a"))
                         .hasValueSatisfying((row) -> assertThat(row.active()).isPresent()));
-                assertThat(output).doesNotContain("the children of processhub.children were not started");
+                assertThat(output).doesNotContain("Failed to start the children from processhub.children");
             });
         });
     }

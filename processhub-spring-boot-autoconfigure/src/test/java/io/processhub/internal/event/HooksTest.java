@@ -81,7 +81,7 @@ class HooksTest {
     void aSecondHookOfTheSameIdIsRefused() {
         this.hooks.register(recording("a"));
         assertThatIllegalArgumentException().isThrownBy(() -> this.hooks.register(recording("a")))
-            .withMessage("hook id: 'a' (expected: another one, it is in use)");
+            .withMessage("hook id: 'a' (expected: an ID that is not already registered)");
         assertThat(this.hooks.cancel("a")).isTrue();
         assertThat(this.hooks.cancel("a")).isFalse();
         this.hooks.register(recording("a"));

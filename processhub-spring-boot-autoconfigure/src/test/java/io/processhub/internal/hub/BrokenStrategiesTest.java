@@ -164,12 +164,12 @@ class BrokenStrategiesTest {
             TestMember member = hubs.join();
             CompletableFuture<StartResult> start = member.template.start(ChildSpec.of("late", "idle", null));
             await().atMost(SOON)
-                .untilAsserted(() -> assertThat(output).contains("the hub's thread is held up")
+                .untilAsserted(() -> assertThat(output).contains("The hub's thread has been blocked")
                     .contains("at " + BrokenStrategiesTest.class.getName()));
             over.complete(null);
             start.join();
             start(member, "later").orThrow();
-            assertThat(output).doesNotContain("this member did not run");
+            assertThat(output).doesNotContain("This member did not run");
         }
     }
 

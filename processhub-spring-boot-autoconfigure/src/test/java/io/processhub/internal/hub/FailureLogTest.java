@@ -24,11 +24,11 @@ class FailureLogTest {
             now.addAndGet(Duration.ofMillis(10).toNanos());
         }
         log.add(new Effect.Report("a timer failed", new IllegalStateException("another one")));
-        assertThat(output.getOut().lines().filter((line) -> line.contains("hub feeds: "))).satisfiesExactly(
-                (line) -> assertThat(line).endsWith("hub feeds: the migration strategy failed; it goes on"),
+        assertThat(output.getOut().lines().filter((line) -> line.contains("Hub feeds: "))).satisfiesExactly(
+                (line) -> assertThat(line).endsWith("Hub feeds: the migration strategy failed; the hub continues"),
                 (line) -> assertThat(line)
-                    .endsWith("the migration strategy failed (999 similar failures suppressed); it goes on"),
-                (line) -> assertThat(line).endsWith("hub feeds: a timer failed; it goes on"));
+                    .endsWith("the migration strategy failed (999 similar failures suppressed); the hub continues"),
+                (line) -> assertThat(line).endsWith("Hub feeds: a timer failed; the hub continues"));
         assertThat(output).contains("attempt 0", "attempt 1000", "another one").doesNotContain("attempt 1001");
     }
 

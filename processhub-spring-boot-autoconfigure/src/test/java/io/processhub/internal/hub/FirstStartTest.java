@@ -66,7 +66,7 @@ class FirstStartTest {
             member.template.startAll(specs("a", "b")).join().orThrow();
             member.template.stop("b").join().orThrow();
             begin(member, "a", "b", "c");
-            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 exist already, 1 stay stopped"));
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));
             assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
         }
     }
@@ -78,7 +78,7 @@ class FirstStartTest {
             member.template.startAll(specs("a")).join().orThrow();
             member.template.stop("a").join().orThrow();
             new FirstStart(member.hub, member.hub.run().requests()::startListed, specs("a"), null).begin();
-            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 exist already"));
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 already existed"));
             assertThat(hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
         }
     }
@@ -88,10 +88,10 @@ class FirstStartTest {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             TestMember first = hubs.join();
             begin(first, "a", "b", "c");
-            await().untilAsserted(() -> assertThat(output).contains("processhub.children: 3 wait for a quorum"));
+            await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 3 children"));
             this.stopped.add(ChildKey.of("b"));
             hubs.join();
-            await().untilAsserted(() -> assertThat(output).contains("2 started, 0 exist already, 1 stay stopped"));
+            await().untilAsserted(() -> assertThat(output).contains("2 started, 0 already existed, 1 remain stopped"));
             assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
         }
     }
@@ -101,7 +101,7 @@ class FirstStartTest {
         try (TestHubs hubs = new TestHubs()) {
             this.stopped.add(ChildKey.of("a"));
             begin(hubs.join(), "a");
-            await().untilAsserted(() -> assertThat(output).contains("0 started, 0 exist already, 1 stay stopped"));
+            await().untilAsserted(() -> assertThat(output).contains("0 started, 0 already existed, 1 remain stopped"));
             assertThat(hubs.running()).isEmpty();
         }
     }

@@ -126,8 +126,8 @@ class HubRestartTest {
             await().atMost(SOON).until(() -> only.hub.endedBecause().isPresent());
             only.hub.stop(Duration.ofMillis(1));
             assertThatIllegalStateException().isThrownBy(only.hub::start)
-                .withMessageContaining("its cluster is lost")
-                .withMessageContaining("restart the application");
+                .withMessageContaining("it lost its cluster")
+                .withMessageContaining("Restart the application");
         }
     }
 
@@ -165,7 +165,7 @@ class HubRestartTest {
             await().atMost(SOON).until(() -> only.workers.running().size() == 1);
             only.hub.stop(Duration.ZERO);
             assertThatIllegalStateException().isThrownBy(only.hub::start)
-                .withMessageContaining("these children have not stopped: [s]");
+                .withMessageContaining("until these children have stopped: [s]");
             mayEnd.countDown();
             await().atMost(SOON).until(() -> only.workers.running().isEmpty());
             await().atMost(SOON).ignoreExceptions().until(() -> {

@@ -27,7 +27,7 @@ class MinMembersBarrierTest {
         MinMembersBarrier gathering = gathering(1, LONG);
         gathering.start();
         assertThat(gathering.isRunning()).isTrue();
-        assertThat(output).doesNotContain("children wait");
+        assertThat(output).doesNotContain("members before starting children");
         assertThat(this.tellings).hasValue(0);
         gathering.stop();
         assertThat(gathering.isRunning()).isFalse();
@@ -36,7 +36,8 @@ class MinMembersBarrierTest {
     @Test
     void itWaitsUntilEnoughAreTogether(CapturedOutput output) {
         Thread starting = Thread.ofVirtual().start(gathering(3, LONG)::start);
-        await().atMost(LONG).until(() -> output.getOut().contains("children wait until 3 members are together, 1 is"));
+        await().atMost(LONG)
+            .until(() -> output.getOut().contains("Waiting for 3 members before starting children (1 connected"));
         this.members.set(2);
         await().atMost(LONG).untilAsserted(() -> assertThat(this.tellings).as("alive").hasValue(1));
         assertThat(starting.isAlive()).isTrue();
@@ -49,7 +50,7 @@ class MinMembersBarrierTest {
     void itWaitsNoLongerThanItMay(CapturedOutput output) {
         gathering(2, Duration.ofMillis(50)).start();
         assertThat(output)
-            .contains("only 1 of 2 members are together after PT0.05S: children start without the others");
+            .contains("Only 1 of 2 members are connected after PT0.05S. Starting children without the others");
     }
 
     @Test

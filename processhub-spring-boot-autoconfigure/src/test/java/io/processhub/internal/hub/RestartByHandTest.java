@@ -74,7 +74,7 @@ class RestartByHandTest {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             assertThatIllegalArgumentException().isThrownBy(() -> member.template.restart("c"))
-                .withMessage("id: c (expected: the name of a child that a member holds)");
+                .withMessage("id: c (expected: the ID of a child that is assigned to a member)");
         }
     }
 

@@ -58,7 +58,7 @@ class StartAfterCommitTest {
         CompletableFuture<StartResult> answer = this.transaction.execute((status) -> {
             CompletableFuture<StartResult> pending = start("committed");
             assertThatIllegalStateException().isThrownBy(() -> pending.thenApply(StartResult::orThrow).join())
-                .withMessageStartingWith("this waits for the commit of the transaction in which it was called");
+                .withMessageStartingWith("Cannot wait for this result inside the transaction that requested it");
             assertThat(hub.find("committed")).isEmpty();
             return pending;
         });

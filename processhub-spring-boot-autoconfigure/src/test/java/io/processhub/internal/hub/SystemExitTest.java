@@ -37,8 +37,8 @@ class SystemExitTest {
                         "--processhub.cluster.bind-address=127.0.0.1"));
         try {
             assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(Files.readString(log)).contains("hub default leaves after")
-                .doesNotContain("before all its children were handed over")
+            assertThat(Files.readString(log)).contains("Hub default: Leaving after")
+                .doesNotContain("before all children were handed over")
                 .doesNotContain("after it was asked to stop");
             assertThat(jvm.exitValue()).isEqualTo(3);
         }

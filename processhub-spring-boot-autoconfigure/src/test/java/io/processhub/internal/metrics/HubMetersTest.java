@@ -237,16 +237,15 @@ class HubMetersTest {
     /** All that somebody has who was not there. */
     private void theLogTellsOfThem(CapturedOutput log) {
         MemberId alone = alone().hub().localMember().id();
-        assertThat(log.getOut()).containsPattern("no quorum, .* gone for good: [1-9]\\d* \\[.*key-");
+        assertThat(log.getOut()).containsPattern("Quorum lost: .* or are removed: [1-9]\\d* \\[.*key-");
         // moves are told together, a moment later
         await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(log).contains("child key-doomed stays down, ", "move child key-kept to ",
-                    ": quorum, ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
-                    "member " + alone + " is gone: ", "member " + alone + " left",
-                    "Children moved from " + alone + " (lost) to ", "member " + alone + " joined",
-                    "drain " + alone + ", as asked by the application",
-                    "Children moved from " + alone + " (leaving) to ", "hub default: drained, ",
-                    "the cluster has 2 members from now on, as asked by the application"));
+            .untilAsserted(() -> assertThat(log).contains("Child key-doomed is parked", "move child key-kept to ",
+                    ": Quorum reached: ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
+                    "Member " + alone + " was lost: ", "Member " + alone + " left",
+                    "Children moved from " + alone + " (lost) to ", "Member " + alone + " joined",
+                    "drain " + alone + " from the application", "Children moved from " + alone + " (leaving) to ",
+                    "Hub default: Drained this member", "reset the cluster size to 2 from the application"));
     }
 
     private static List<Claim.State> states(WebMember holder, ChildRecord row) {

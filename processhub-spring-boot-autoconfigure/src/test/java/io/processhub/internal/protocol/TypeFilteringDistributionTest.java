@@ -75,7 +75,7 @@ class TypeFilteringDistributionTest {
     @Test
     void whatNobodyCanRunIsRefused() {
         assertThat(this.strategy.refusals(List.of(FEED, REPORT, UNKNOWN), new Two(List.of(OLD, NEW))))
-            .isEqualTo(Map.of(UNKNOWN.key(), "no member that takes children has its type 'unknown'"));
+            .isEqualTo(Map.of(UNKNOWN.key(), "no member that accepts children has its type 'unknown'"));
     }
 
     @Test
