@@ -63,7 +63,7 @@ class CallIsolationTest {
             .start(members);
     }
 
-    /** Return what the current thread knows, and leave something for the next user. */
+    /** Return the current thread's context, and leave values behind to detect leaks. */
     private static String observe() {
         String known = TENANT.get() + " " + MDC.get("left");
         TENANT.set("left behind");
@@ -131,7 +131,7 @@ class CallIsolationTest {
         return user;
     }
 
-    /** Return the result of a call, or the simple name of what the child threw. */
+    /** Return the result of a call, or the simple name of the child's exception. */
     private static String as(Authentication caller, Supplier<String> call) {
         SecurityContextHolder.getContext().setAuthentication(caller);
         try {

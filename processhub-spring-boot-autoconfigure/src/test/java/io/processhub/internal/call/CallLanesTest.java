@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** To whom calls go, and what becomes of those that come back or stay away. */
+/** Tests how calls are routed, and how returned or unanswered calls are handled. */
 class CallLanesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -58,7 +58,7 @@ class CallLanesTest {
 
     private final List<CallLane.Batch> sent = new ArrayList<>();
 
-    /** What the registry answers, in this order. */
+    /** The results of successive registry lookups. */
     private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
 
     private final CallLanes lanes = new CallLanes(
@@ -137,7 +137,7 @@ class CallLanesTest {
     }
 
     @Test
-    void oneBatchIsOnItsWayAtATimeAndTheNextOneTakesAllThatHasCome() throws Exception {
+    void oneBatchIsInFlightAndNextBatchTakesAllQueuedCalls() throws Exception {
         runsOn(A, 1);
         CompletableFuture<@Nullable Object> first = call("1");
         call("2");
@@ -152,7 +152,7 @@ class CallLanesTest {
     }
 
     @Test
-    void anAnswerSaysThatTheWholeBatchWasTaken() {
+    void responseAcknowledgesWholeBatch() {
         runsOn(A, 1);
         call("1");
         CallLane.Batch first = last(1);
@@ -168,7 +168,7 @@ class CallLanesTest {
     }
 
     @Test
-    void callsGoToAnotherMemberOnlyWhenTheLastOneHasAnsweredForAll() {
+    void callsGoToNewMemberOnlyAfterOldMemberRespondedToAll() {
         runsOn(A, 1);
         call("1");
         CallLane.Batch batch = last(1);
@@ -182,7 +182,7 @@ class CallLanesTest {
     }
 
     @Test
-    void whatComesBackGoesInItsPlaceToWhomeverHasTheChild() {
+    void returnedCallsAreResentInOrderToCurrentHolder() {
         runsOn(A, 1);
         call("1");
         CallLane.Batch batch = last(1);
@@ -198,7 +198,7 @@ class CallLanesTest {
     }
 
     @Test
-    void whatAMemberWasHandedFailsWhenItHasGone() {
+    void callsInFlightFailWhenMemberIsRemoved() {
         runsOn(A, 1);
         CompletableFuture<@Nullable Object> handed = call("1");
         last(1);
@@ -210,7 +210,7 @@ class CallLanesTest {
     }
 
     @Test
-    void whatNobodyCanHaveTimesOutOrNamesTheMissingQuorum() {
+    void unroutableCallFailsWithTimeoutOrNoQuorum() {
         this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 1, 1, List.of(), 1, 0));
         assertThat(failure(call("1", Duration.ofMillis(1)))).isEqualTo(Reason.TIMED_OUT);
         this.quorum = false;
@@ -219,7 +219,7 @@ class CallLanesTest {
     }
 
     @Test
-    void aChildThatBecomesKnownWhileTheRegistryIsAskedIsCalled() {
+    void childThatAppearsDuringRegistryLookupIsCalled() {
         this.registry.add(new CompletableFuture<>());
         CompletableFuture<@Nullable Object> call = call("1");
         this.lanes.sweep();
@@ -229,7 +229,8 @@ class CallLanesTest {
     }
 
     /**
-     * However long news of the start take, and although an older one of a stop is here.
+     * The call must succeed however late the start reaches the view, even if the view
+     * still shows an earlier stop.
      */
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
@@ -244,7 +245,7 @@ class CallLanesTest {
     }
 
     @Test
-    void onlyTheRegistryCanSayThatThereIsNoSuchChild() {
+    void childIsUnknownOnlyAfterRegistryLookup() {
         CompletableFuture<@Nullable ChildRecord> answer = new CompletableFuture<>();
         this.registry.add(answer);
         CompletableFuture<@Nullable Object> call = call("1");
@@ -255,7 +256,7 @@ class CallLanesTest {
     }
 
     @Test
-    void callsThatComeAfterTheEndFailToo() {
+    void failAllFailsPendingAndLaterCalls() {
         HubNotRunningException reason = new HubNotRunningException("test");
         runsOn(A, 1);
         CompletableFuture<@Nullable Object> before = call("1");

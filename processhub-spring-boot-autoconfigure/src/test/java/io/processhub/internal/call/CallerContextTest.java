@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a child's methods know of the thread that calls them. */
+/** Tests the propagation of the caller's thread-local context to a child. */
 class CallerContextTest {
 
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
@@ -28,7 +28,7 @@ class CallerContextTest {
     private static final ThreadLocal<Locale> LANGUAGE = new ThreadLocal<>();
 
     @Test
-    void textReachesTheChildOnEveryMemberAndObjectsOnItsOwn() {
+    void stringsPropagateToAnyMemberAndOtherObjectsOnlyLocally() {
         ContextRegistry.getInstance()
             .registerThreadLocalAccessor("tenant", TENANT)
             .registerThreadLocalAccessor("language", LANGUAGE);

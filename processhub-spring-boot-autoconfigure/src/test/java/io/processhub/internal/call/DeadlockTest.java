@@ -37,8 +37,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Children on two members that wait for themselves. The calls have a timeout of an hour,
- * so only the deadlock detection can end them.
+ * Tests cycles of calls between children on two members. The calls have a timeout of an
+ * hour, so only deadlock detection can end them.
  */
 class DeadlockTest {
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a member that calls is told that its calls have arrived. */
+/** Tests when a remote caller receives an acknowledgement of its calls. */
 class RemoteRepliesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -33,7 +33,7 @@ class RemoteRepliesTest {
     }
 
     @Test
-    void anAnswerIsTheReceipt() {
+    void responseServesAsAcknowledgement() {
         this.replies.taken(KEY, 7, true);
         answer();
         this.owing.forEach(RemoteReplies::acknowledge);
@@ -41,7 +41,7 @@ class RemoteRepliesTest {
     }
 
     @Test
-    void anAnswerMayComeBeforeTheCallsAreKnownToBeTaken() {
+    void responseMayPrecedeAcceptance() {
         answer();
         this.replies.taken(KEY, 7, true);
         assertThat(this.owing).isEmpty();
@@ -49,7 +49,7 @@ class RemoteRepliesTest {
     }
 
     @Test
-    void whoeverWaitsForTheAnswerIsGivenOneReceipt() {
+    void pendingCallIsAcknowledgedOnce() {
         this.replies.taken(KEY, 7, true);
         assertThat(this.sent).isEmpty();
         this.owing.forEach(RemoteReplies::acknowledge);
@@ -58,7 +58,7 @@ class RemoteRepliesTest {
     }
 
     @Test
-    void moreCallsMayComeAtOnceToAChildThatTakesManyAtATime() {
+    void callsToConcurrentChildAreAcknowledgedImmediately() {
         this.replies.taken(KEY, 7, false);
         assertThat(this.sent).containsExactly(RECEIPT);
     }

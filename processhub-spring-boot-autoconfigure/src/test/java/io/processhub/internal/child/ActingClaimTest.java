@@ -34,9 +34,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A replica that becomes active and stands by again, at moments that the test chooses.
- */
+/** Tests the promotion and demotion of a replica with controlled timing. */
 class ActingClaimTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -97,9 +95,12 @@ class ActingClaimTest {
         return Objects.requireNonNull(this.workers.running().get(SPEC.key()));
     }
 
-    /** What its thread has on its stack while it waits is kept for as long as it runs. */
+    /**
+     * A thread that waited for the state would retain that stack memory for as long as
+     * the child runs.
+     */
     @Test
-    void itsThreadBeginsWhenItsStateIsThere() {
+    void threadStartsOnlyAfterStateIsLoaded() {
         this.store.hold();
         keptElsewhere(0, 40);
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
@@ -111,9 +112,12 @@ class ActingClaimTest {
         assertThat(this.store.opens()).isEqualTo(1);
     }
 
-    /** As when the machine has no room for another thread; here it has run before. */
+    /**
+     * Simulates a machine that cannot create another thread by starting the thread
+     * beforehand.
+     */
     @Test
-    void oneWhoseThreadCannotBeginHasFailed() {
+    void childFailsWhenItsThreadCannotStart() {
         Incarnation incarnation = new Incarnation(new Effect.StartChild(SPEC, claim(1, Role.PASSIVE), START_ID),
                 this.host, new PrewarmedBeans(this.host.types(), this.host.checkpoints().bytes(), this.signals::add,
                         this.host.monitor()),
@@ -128,7 +132,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void oneThatIsToldToStopDoesNotWaitForItsState() {
+    void stopDoesNotWaitForState() {
         this.store.hold();
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
         this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
@@ -143,7 +147,7 @@ class ActingClaimTest {
         await().atMost(SOON).until(() -> child.epoch() == epoch && child.role() == role);
     }
 
-    /** Another member has opened the state, and kept another one. */
+    /** Simulate another member that has opened the state and saved a new count. */
     private void keptElsewhere(long epoch, long count) {
         this.store.write(SPEC.key(), new StoredState(START_ID, epoch, 100,
                 "{\"count\":%d}".formatted(count).getBytes(StandardCharsets.UTF_8)));
@@ -157,7 +161,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void aLimitThatComesWhileItWaitsForItsStateHoldsWhenItIsActive() {
+    void limitSetDuringPromotionAppliesOnceActive() {
         ChildContext<?> child = start(Role.PASSIVE);
         this.store.hold();
         follow(2, Role.ACTIVE);
@@ -168,7 +172,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void aLimitThatIsLiftedWhileItWaitsForItsStateIsForgotten() {
+    void limitLiftedDuringPromotionDoesNotApply() {
         ChildContext<?> child = start(Role.PASSIVE);
         this.store.hold();
         follow(2, Role.ACTIVE);
@@ -180,7 +184,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void aLimitOfALaterClaimIsItsOwnOnlyOnceItFollowsThat() {
+    void limitOfNewerClaimAppliesToStandbyOnlyAfterPromotion() {
         ChildContext<?> child = start(Role.PASSIVE);
         this.supervisor.limit(new Effect.Limit(SPEC.key(), 2, this.clock.instant()));
         assertThat(child.isActive()).isTrue();
@@ -189,16 +193,16 @@ class ActingClaimTest {
         assertThat(child.isActive()).isFalse();
     }
 
-    /** Its lease names the later one; it acts on that lease. */
+    /** The lease that the replica relies on already refers to the newer epoch. */
     @Test
-    void whoeverIsActiveIsLimitedAsSoonAsItIsGrantedALaterEpoch() {
+    void limitOfNewerClaimAppliesToActiveReplicaImmediately() {
         ChildContext<?> child = start(Role.ACTIVE);
         this.supervisor.limit(new Effect.Limit(SPEC.key(), 2, this.clock.instant()));
         assertThat(child.isActive()).isFalse();
     }
 
     @Test
-    void aLimitOfAnEarlierClaimDoesNotMatter() {
+    void limitOfOlderClaimIsIgnored() {
         ChildContext<?> child = start(Role.ACTIVE);
         follow(3, Role.ACTIVE);
         awaitRole(child, 3, Role.ACTIVE);
@@ -207,7 +211,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void whatItWantsToKeepIsIgnoredWhenItIsNotActiveAnyMoreAndLaterItGoesOnFromTheNewestState() {
+    void standbyCheckpointIsIgnoredAndPromotionLoadsNewestState() {
         ChildContext<?> child = start(Role.ACTIVE);
         Tally tally = this.beans.getFirst();
         tally.count();
@@ -229,7 +233,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void aStateThatComesTooLateDoesNotMatterToOneThatStandsBy() {
+    void rejectedLateCheckpointDoesNotFenceStandby() {
         ChildContext<?> child = start(Role.ACTIVE);
         Tally tally = this.beans.getFirst();
         this.store.hold();
@@ -248,7 +252,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void itIsBuiltAnewRatherThanGoOnFromWhatItRemembersOfAnEarlierTurn() {
+    void replicaWithStaleStateIsRestartedInsteadOfPromoted() {
         start(Role.ACTIVE);
         this.beans.getFirst().count();
         follow(1, Role.PASSIVE);
@@ -257,7 +261,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void itStandsDownThoughItsStateComesWhenItIsNotActiveAnyMore() {
+    void demotionWhileStateIsLoadingTakesEffect() {
         this.store.hold();
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
         await().atMost(SOON).until(() -> this.store.opens() == 1);
@@ -269,7 +273,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void ofTwoPromotionsInQuickSuccessionTheLaterOneCounts() {
+    void laterOfTwoQuickPromotionsWins() {
         ChildContext<?> child = start(Role.PASSIVE);
         keptElsewhere(1, 40);
         this.store.fail(true);
@@ -296,7 +300,7 @@ class ActingClaimTest {
     }
 
     @Test
-    void oneThatHasReturnedDoesNotBecomeActive() throws Exception {
+    void endedReplicaIsNotPromoted() throws Exception {
         Queue<Claim> followed = new ConcurrentLinkedQueue<>();
         ActingClaim promotion = new ActingClaim(new Effect.StartChild(SPEC, claim(1, Role.PASSIVE), START_ID),
                 this.host, new ExecutionState(this.host.lease(), Thread.currentThread(), () -> {

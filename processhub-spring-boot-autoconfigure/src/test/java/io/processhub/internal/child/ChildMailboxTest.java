@@ -31,7 +31,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What becomes of calls at the member that has, or does not have, the child. */
+/** Tests how the receiving member handles calls, whether or not it runs the child. */
 class ChildMailboxTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -55,7 +55,7 @@ class ChildMailboxTest {
         return this.here;
     }, ValueJson.PLAIN);
 
-    /** What happens while a call looks for its child. */
+    /** Runs while a call looks up its child's mailbox. */
     private Runnable meanwhile = () -> {
     };
 
@@ -63,7 +63,7 @@ class ChildMailboxTest {
 
     private final CountDownLatch release = new CountDownLatch(1);
 
-    /** Remembers all messages; {@code block} waits. */
+    /** Records all messages, and blocks on the message {@code block}. */
     private final class Receiver implements MessageReceiver<Object> {
 
         @Override
@@ -77,7 +77,7 @@ class ChildMailboxTest {
 
     }
 
-    /** Remembers what the caller was told. */
+    /** Records the replies sent to the caller. */
     private static final class Heard implements CallReplies {
 
         private final Queue<String> all = new ConcurrentLinkedQueue<>();
@@ -137,7 +137,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void anIncarnationWhoseLeaseIsOverCarriesOutNothing() {
+    void noCallIsExecutedAfterLeaseExpired() {
         ChildMailbox mailbox = open();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         this.active.set(false);
@@ -149,7 +149,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void whatHasNotBegunGoesBackAndTheEndWaitsForWhatHas() throws Exception {
+    void closeReturnsQueuedCallsAndEndWaitsForRunningCall() throws Exception {
         ChildMailbox mailbox = open();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(1, 1, "block", "b");
@@ -165,7 +165,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void aCallThatIsStillAtItAfterTheGraceIsInterruptedAndSaysSo() throws Exception {
+    void callStillRunningAfterGracePeriodIsInterruptedAndFails() throws Exception {
         ChildMailbox mailbox = open();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(1, 1, "block");
@@ -175,7 +175,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void callsThatWereOnTheirWayDoNotOvertakeThoseThatCameBack() {
+    void callsInFlightDoNotOvertakeReturnedCalls() {
         ChildMailbox first = open();
         call(1, 1, "a");
         first.close();
@@ -190,7 +190,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void aCallDoesNotOvertakeThoseThatComeBackWhileItLooksForTheChild() {
+    void callDoesNotOvertakeCallsReturnedDuringMailboxLookup() {
         ChildMailbox first = open();
         call(1, 1, "a");
         this.meanwhile = () -> {
@@ -203,7 +203,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void aChildThatHangsHasRoomForSoManyCallsOnly() {
+    void callsFailWhenQueueIsFull() {
         open();
         call(1, 1, Collections.nCopies(CallQueue.MAX_CALLS, "a").toArray());
         call(20_000, 1, "b", "c");
@@ -212,7 +212,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void whoeverCallsTheWrongMemberIsToldWhoHasTheChild() {
+    void callToWrongMemberIsReturnedWithCurrentHolder() {
         Claim claim = new Claim(new MemberId("other"), 7, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 7, 1, List.of(claim), 1, 0));
         call(1, 1, "a");
@@ -220,7 +220,7 @@ class ChildMailboxTest {
     }
 
     @Test
-    void aCallWhoseCallerHasGivenUpIsNotCarriedOut() {
+    void expiredCallIsNotExecuted() {
         ChildMailbox mailbox = open();
         this.desk.receive(CALLER, KEY, 1, 1,
                 List.of(new IncomingCall(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whether an incarnation may act while the lease of its member is over. */
+/** Tests whether an incarnation may act while its member's lease has expired. */
 class ExecutionStateTest {
 
     private final MonotonicClock clock = new MonotonicClock();
@@ -25,7 +25,7 @@ class ExecutionStateTest {
 
     private final ExecutionState activity = new ExecutionState(this.lease, new Thread(), this.found::incrementAndGet);
 
-    /** Asks on a thread of its own, and returns when that waits for an answer. */
+    /** Run the check on a new thread, and return once that thread is waiting. */
     private Asking ask(BooleanSupplier question) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Thread thread = Thread.ofPlatform().start(() -> {
@@ -45,7 +45,7 @@ class ExecutionStateTest {
     }
 
     @Test
-    void itActsAgainWhenTheLeaseIsRenewed() {
+    void childIsActiveAgainWhenLeaseIsRenewed() {
         Asking asking = ask(this.activity::isActive);
         renew();
         assertThat(asking.answer().join()).isTrue();
@@ -53,17 +53,17 @@ class ExecutionStateTest {
     }
 
     @Test
-    void anInterruptOfTheApplicationSaysNothingAboutTheLease() {
+    void applicationInterruptDoesNotEndWaitForLease() {
         Asking asking = ask(this.activity::isActive);
         asking.thread().interrupt();
         await().until(() -> !asking.thread().isInterrupted());
         renew();
         assertThat(asking.answer().join()).isTrue();
-        assertThat(this.interrupted.join()).as("the interrupt is put back").isTrue();
+        assertThat(this.interrupted.join()).as("the interrupt flag is restored").isTrue();
     }
 
     @Test
-    void whatIsKeptAtTheEndIsKeptThoughTheThreadWasInterrupted() {
+    void finalCheckpointIsAllowedOnInterruptedThread() {
         this.activity.stop();
         Asking asking = ask(() -> {
             Thread.currentThread().interrupt();
@@ -74,21 +74,21 @@ class ExecutionStateTest {
     }
 
     @Test
-    void itDoesNotWaitAnyLongerWhenItHasToStop() {
+    void stopEndsWaitForLease() {
         Asking asking = ask(this.activity::isActive);
         this.activity.stop();
         assertThat(asking.answer().join()).isFalse();
-        assertThat(this.found).as("its member knows").hasValue(0);
+        assertThat(this.found).as("the member needs no notification").hasValue(0);
     }
 
     @Test
-    void itsMemberIsToldOnceThatItNeverActsAgain() {
+    void fencingIsPermanentAndReportedOnce() {
         renew();
         this.activity.limit(Instant.EPOCH);
         assertThat(this.activity.isActive()).isFalse();
         assertThat(this.found).hasValue(1);
         this.activity.limit(null);
-        assertThat(this.activity.isActive()).as("whoever asked has given up").isFalse();
+        assertThat(this.activity.isActive()).as("a fenced child stays inactive").isFalse();
         assertThat(this.found).hasValue(1);
     }
 

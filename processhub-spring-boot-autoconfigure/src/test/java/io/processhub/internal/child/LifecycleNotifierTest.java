@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class LifecycleNotifierTest {
 
-    /** What it no longer has, it cannot keep in memory for as long as the child runs. */
+    /**
+     * Otherwise the start callback would stay in memory for as long as the child runs.
+     */
     @Test
-    void aStartIsForgottenWhenItIsOver() {
+    void startCallbackIsReleasedAfterUse() {
         List<String> ends = new ArrayList<>();
         LifecycleNotifier observation = new LifecycleNotifier((hub, step, spec) -> (failure) -> ends.add(step.name()),
                 "hub", ChildSpec.of("a", "type", null));

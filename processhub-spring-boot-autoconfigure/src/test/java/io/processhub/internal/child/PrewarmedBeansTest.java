@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Beans that are built ahead. */
+/** Tests beans that are created before a migration. */
 class PrewarmedBeansTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("a", "idle", null);
@@ -36,7 +36,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void aBeanIsBuiltAheadAndGivenAwayOnce() throws Exception {
+    void prewarmedBeanCanBeTakenOnce() throws Exception {
         this.preparations.prepare(SPEC);
         assertThat(heard()).isEqualTo(new CoordinatorInput.ChildPrepared(SPEC.key(), null));
         assertThat(this.workers.built()).isEqualTo(1);
@@ -46,7 +46,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void whoTakesABeanThatIsBeingBuiltWaitsForIt() throws Exception {
+    void takeWaitsForBeanInCreation() throws Exception {
         CompletableFuture<Void> ready = new CompletableFuture<>();
         this.workers.slowToBuild("slow", ready);
         ChildSpec slow = ChildSpec.of("a", "slow", null);
@@ -66,7 +66,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void aBeanThatIsNotWantedIsDestroyed() throws Exception {
+    void discardedBeanIsDestroyed() throws Exception {
         this.preparations.prepare(SPEC);
         heard();
         this.preparations.discard(SPEC.key());
@@ -83,7 +83,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void aBeanThatTakesThePlaceOfAnotherOneDestroysIt() throws Exception {
+    void replacedBeanIsDestroyed() throws Exception {
         this.preparations.prepare(SPEC);
         this.preparations.prepare(SPEC);
         await().until(() -> this.workers.destroyed() == 1);
@@ -92,7 +92,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void whyABeanCannotBeBuiltIsTold() throws Exception {
+    void creationFailureIsReported() throws Exception {
         ChildSpec unknown = ChildSpec.of("a", "unknown", null);
         this.preparations.prepare(unknown);
         assertThat(heard().failure()).contains("UnknownTypeException");
@@ -100,7 +100,7 @@ class PrewarmedBeansTest {
     }
 
     @Test
-    void whateverIsPreparedWhenTheHubEndsIsDestroyed() throws Exception {
+    void beansAreDestroyedOnAndAfterClose() throws Exception {
         this.preparations.prepare(SPEC);
         heard();
         this.preparations.close();

@@ -25,7 +25,7 @@ class RoleSignalsTest {
     }
 
     @Test
-    void theFirstRoleIsToldBeforeTheChildRunsAndLaterOnesInOrder() {
+    void initialRolesAreDeliveredOnOpenAndLaterOnesInOrder() {
         RoleSignals signals = signals();
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
@@ -38,7 +38,7 @@ class RoleSignalsTest {
     }
 
     @Test
-    void onlyWantedRolesAreTold() {
+    void onlyEnabledRolesAreDelivered() {
         RoleSignals signals = new RoleSignals(ChildKey.of("k"), "hub/k#1", (role) -> role == Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
@@ -47,7 +47,7 @@ class RoleSignalsTest {
     }
 
     @Test
-    void whatAChildThrowsWhenItIsToldIsSurvived() {
+    void deliveryContinuesAfterCallbackThrows() {
         RoleSignals signals = signals();
         signals.add(Role.PASSIVE);
         signals.open((RoleAware) (role) -> {
@@ -59,7 +59,7 @@ class RoleSignalsTest {
     }
 
     @Test
-    void neverAreTwoToldAtOnceAndTheEndWaitsForTheOneThatIs() throws Exception {
+    void callbacksNeverOverlapAndEndWaitsForRunningOne() throws Exception {
         RoleSignals signals = signals();
         AtomicInteger inside = new AtomicInteger();
         CountDownLatch begun = new CountDownLatch(1);

@@ -23,17 +23,19 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** In a JVM of its own, where nothing else happens that could wake the scheduler. */
+/**
+ * Runs each scenario in a separate JVM, where no other activity can wake the scheduler.
+ */
 class VirtualThreadSchedulerTunerTest {
 
     @Test
-    void threadsGoOnThatWaitedBeforeACarrierWasLent(@TempDir Path directory) throws Exception {
-        assertThat(run(Jam.class, directory)).content().contains("all went on: true");
+    void queuedThreadsRunAfterCarrierIsAdded(@TempDir Path directory) throws Exception {
+        assertThat(run(Jam.class, directory)).content().contains("all resumed: true");
     }
 
     @Test
-    void noCarrierIsLentForAPauseThatOneLookSees(@TempDir Path directory) throws Exception {
-        assertThat(run(Hiccup.class, directory)).content().contains("carriers after one look: 1");
+    void noCarrierIsAddedForPauseSeenByOneCheck(@TempDir Path directory) throws Exception {
+        assertThat(run(Hiccup.class, directory)).content().contains("carriers after one check: 1");
     }
 
     @ParameterizedTest
@@ -42,7 +44,7 @@ class VirtualThreadSchedulerTunerTest {
         assertThat(run(Saturated.class, directory, option)).content().contains("parallelism: " + carriers + ".");
     }
 
-    /** With one carrier; answers its log. */
+    /** Run the class in a JVM with one carrier thread, and return its log file. */
     private static Path run(Class<?> main, Path directory, String... options) throws Exception {
         Path log = directory.resolve("log");
         Process jvm = TestJvm.start(main,
@@ -57,7 +59,7 @@ class VirtualThreadSchedulerTunerTest {
         }
     }
 
-    /** No virtual thread goes on until the first look, as in a collection of garbage. */
+    /** No virtual thread makes progress until the first check, as in a GC pause. */
     static final class Hiccup {
 
         public static void main(String[] args) throws InterruptedException {
@@ -72,7 +74,7 @@ class VirtualThreadSchedulerTunerTest {
             paused.await();
             VirtualThreadSchedulerTuner.OF_JVM.add(() -> carriers
                 .complete(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism()));
-            System.out.println("carriers after one look: " + carriers.join());
+            System.out.println("carriers after one check: " + carriers.join());
         }
 
     }
@@ -103,7 +105,7 @@ class VirtualThreadSchedulerTunerTest {
 
     }
 
-    /** The only carrier is taken, and threads wait in all queues of the scheduler. */
+    /** The only carrier is busy, and threads are waiting in all scheduler queues. */
     static final class Jam {
 
         private static final int WAITING = 200;
@@ -123,7 +125,7 @@ class VirtualThreadSchedulerTunerTest {
             }
             VirtualThreadSchedulerTuner.OF_JVM.add(() -> {
             });
-            System.out.println("all went on: " + waiting.await(20, TimeUnit.SECONDS));
+            System.out.println("all resumed: " + waiting.await(20, TimeUnit.SECONDS));
         }
 
     }

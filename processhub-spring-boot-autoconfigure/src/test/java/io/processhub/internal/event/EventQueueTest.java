@@ -36,7 +36,7 @@ class EventQueueTest {
     }
 
     @Test
-    void whatSlowListenersHaveNoRoomForIsLeftOutAndCounted(CapturedOutput output) throws Exception {
+    void eventsAreDroppedAndCountedWhenQueueIsFull(CapturedOutput output) throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         try (EventQueue queue = new EventQueue("listeners", 3, Duration.ofHours(1))) {

@@ -44,7 +44,7 @@ class HooksTest {
     }
 
     @Test
-    void hooksOfGreaterPriorityHearFirstAndEachHearsInOrder() {
+    void hooksRunByPriorityAndReceiveEventsInOrder() {
         this.hooks.register(recording("low").priority(-1));
         this.hooks.register(recording("high").priority(5));
         this.hooks.register(recording("a"));
@@ -56,7 +56,7 @@ class HooksTest {
     }
 
     @Test
-    void aHookHearsOnlyOfItsKindOfEventOrOfAll() {
+    void hookReceivesOnlyEventsOfItsType() {
         this.hooks.register(recording("some"));
         this.hooks.register(Hook.of("all", ProcessHubEvent.class, (event) -> this.heard.add(event.toString())));
         this.hooks.accept(new QuorumLost(1, 2));
@@ -65,7 +65,7 @@ class HooksTest {
     }
 
     @Test
-    void eventsAreWantedWhileAHookIsThereForThem() {
+    void eventTypeIsSubscribedWhileMatchingHookIsRegistered() {
         assertThat(this.hooks.wants(ChildTakenOver.class)).isFalse();
         this.hooks.register(recording("some"));
         assertThat(this.hooks.wants(ChildTakenOver.class)).isTrue();
@@ -78,7 +78,7 @@ class HooksTest {
     }
 
     @Test
-    void aSecondHookOfTheSameIdIsRefused() {
+    void duplicateHookIdIsRejected() {
         this.hooks.register(recording("a"));
         assertThatIllegalArgumentException().isThrownBy(() -> this.hooks.register(recording("a")))
             .withMessage("hook id: 'a' (expected: an ID that is not already registered)");
@@ -89,7 +89,7 @@ class HooksTest {
     }
 
     @Test
-    void aHookThatThrowsIsCountedAndTheOthersHearAllTheSame() {
+    void hookFailureIsCountedAndOtherHooksStillRun() {
         this.hooks.register(Hook.of("broken", ChildTakenOver.class, (event) -> {
             throw new LinkageError("broken");
         }).priority(1));
@@ -102,7 +102,7 @@ class HooksTest {
     }
 
     @Test
-    void aHookThatSleepsForTenSecondsIsInterruptedAndTheOthersGoOn() {
+    void slowHookIsInterruptedAndOtherHooksContinue() {
         this.hooks = new Hooks(Duration.ofMillis(200));
         this.hooks.register(Hook.of("slow", ChildTakenOver.class, (event) -> Thread.sleep(10_000)).priority(1));
         this.hooks.register(recording("a"));
@@ -133,7 +133,7 @@ class HooksTest {
     }
 
     @Test
-    void aHookThatIsCancelledWhileItRunsHearsNothingMore() throws Exception {
+    void hookCancelledWhileRunningReceivesNoMoreEvents() throws Exception {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch release = new CountDownLatch(1);
         Hooks patient = new Hooks(Duration.ofMinutes(1));
@@ -153,7 +153,7 @@ class HooksTest {
     }
 
     @Test
-    void aHookThatIsCancelledBeforeItsTurnHearsNothingOfTheEvent() {
+    void hookCancelledBeforeItsTurnDoesNotReceiveEvent() {
         this.hooks.register(Hook.of("first", ChildTakenOver.class, (event) -> this.hooks.cancel("second")).priority(1));
         this.hooks.register(recording("second"));
         this.hooks.register(recording("third"));

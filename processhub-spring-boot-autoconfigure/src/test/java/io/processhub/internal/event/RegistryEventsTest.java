@@ -19,7 +19,7 @@ import org.springframework.context.event.EventListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Changes of the registry are events only for those who listen to them. */
+/** Tests that registry events are published only if a listener subscribes to them. */
 class RegistryEventsTest {
 
     private static boolean wants(Class<?> listener, Class<? extends ProcessHubEvent> kind) {
@@ -30,37 +30,37 @@ class RegistryEventsTest {
     }
 
     @Test
-    void aListenerForThemWantsThem() {
+    void listenerForRegistryEventSubscribesToIt() {
         assertThat(wants(OfRows.class, RegistryInserted.class)).isTrue();
         assertThat(wants(OfRows.class, RegistryRemoved.class)).isFalse();
     }
 
     @Test
-    void aListenerForAllEventsOfAHubWantsThem() {
+    void listenerForAllHubEventsSubscribes() {
         assertThat(wants(OfAll.class, RegistryInserted.class)).isTrue();
         assertThat(wants(OfAll.class, RegistryRemoved.class)).isTrue();
     }
 
     @Test
-    void aListenerThatIsABeanWantsThem() {
+    void typedApplicationListenerSubscribes() {
         assertThat(wants(Typed.class, RegistryRemoved.class)).isTrue();
         assertThat(wants(Typed.class, RegistryInserted.class)).isFalse();
     }
 
     @Test
-    void thoseWhoListenToSomethingElseOrToAnythingDoNotWantThem() {
+    void unrelatedAndCatchAllListenersDoNotSubscribe() {
         assertThat(wants(OfOthers.class, RegistryInserted.class)).isFalse();
         assertThat(wants(OfAnything.class, RegistryInserted.class)).isFalse();
         assertThat(wants(Untyped.class, RegistryInserted.class)).isFalse();
     }
 
     @Test
-    void otherEventsAreAlwaysWanted() {
+    void otherEventsAreAlwaysPublished() {
         assertThat(wants(OfAnything.class, ChildTakenOver.class)).isTrue();
     }
 
     @Test
-    void aListenerOfTheParentWantsThem() {
+    void listenerInParentContextSubscribes() {
         try (AnnotationConfigApplicationContext parent = new AnnotationConfigApplicationContext(OfRows.class);
                 AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.setParent(parent);
@@ -71,7 +71,7 @@ class RegistryEventsTest {
     }
 
     @Test
-    void whatIsNotWantedIsNotPublished() throws InterruptedException {
+    void unsubscribedEventIsNotPublished() throws InterruptedException {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(OnlyHub.class,
                 OfAnything.class)) {
             EventRelay relay = context.getBean(EventRelay.class);

@@ -30,7 +30,7 @@ import java.util.UUID;
 import io.processhub.internal.json.SampleTypes;
 import io.processhub.internal.json.ValueSamples;
 
-/** Many of the {@link ValueSamples} in one value, and one that needs a module. */
+/** Combines many {@link ValueSamples} and a value that needs a Jackson module. */
 record Baggage(String text, char character, long whole, float fraction, double tiny, BigDecimal exact,
         BigDecimal trailingZero, BigInteger longInteger, Duration duration, Period period, Instant instant,
         LocalDate date, LocalTime time, LocalDateTime dateTime, OffsetTime offsetTime, OffsetDateTime offsetDateTime,

@@ -40,7 +40,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Strategies of all five kinds, each of which throws from every method for a while. */
+/** Tests all five kinds of strategy while they temporarily throw from every method. */
 @ExtendWith(OutputCaptureExtension.class)
 class BrokenStrategiesTest {
 
@@ -78,7 +78,7 @@ class BrokenStrategiesTest {
     }
 
     @Test
-    void whicheverStrategyThrowsTheHubSaysSoAndLivesOn(CapturedOutput output) throws Exception {
+    void hubLogsStrategyFailuresAndKeepsRunning(CapturedOutput output) throws Exception {
         try (TestHubs hubs = hubs()) {
             TestMember first = hubs.join();
             hubs.join();
@@ -104,9 +104,9 @@ class BrokenStrategiesTest {
     }
 
     @Test
-    void whileTheMigrationStrategyThrowsNothingMovesAndAfterwardsItDoes(CapturedOutput output) throws Exception {
-        // one that loses its quorum for a moment stops its children, which start where
-        // they belong
+    void migrationIsSuspendedWhileMigrationStrategyThrows(CapturedOutput output) throws Exception {
+        // Avoid a quorum strategy: a member that briefly loses quorum stops its children,
+        // which then start on their owners without a migration.
         try (TestHubs hubs = hubs(new Divergence())) {
             TestMember first = hubs.join();
             startAll(first);
@@ -121,9 +121,9 @@ class BrokenStrategiesTest {
         }
     }
 
-    /** What strategies are asked beside the loop of the hub. */
+    /** Covers the strategy methods that are called outside the hub's loop. */
     @Test
-    void whoIsNotToldOfLoadsSharesRolesAndSizesGoesOnWithoutThem(CapturedOutput output) throws Exception {
+    void hubContinuesWhenLoadShareRoleAndResizeCallbacksThrow(CapturedOutput output) throws Exception {
         try (TestHubs hubs = hubs()) {
             this.broken.add(DistributionStrategy.class);
             TestMember member = hubs.join();
@@ -154,7 +154,7 @@ class BrokenStrategiesTest {
     }
 
     @Test
-    void whoeverHoldsUpTheHubIsNamedAndNotTakenForAPause(CapturedOutput output) throws Exception {
+    void blockedLoopIsLoggedWithItsStackAndNotAsJvmPause(CapturedOutput output) throws Exception {
         CompletableFuture<Void> over = new CompletableFuture<>();
         DistributionStrategy slow = (specs, members, copies) -> {
             over.join();
@@ -173,7 +173,10 @@ class BrokenStrategiesTest {
         }
     }
 
-    /** Again when the quorum was missing: of two voters both are needed at any time. */
+    /**
+     * Start a child and retry while quorum is missing. With two voters, both are needed
+     * at all times.
+     */
     private static StartResult start(TestMember member, String id) {
         AtomicReference<StartResult> result = new AtomicReference<>();
         await().atMost(SOON).ignoreException(NoQuorumException.class).until(() -> {

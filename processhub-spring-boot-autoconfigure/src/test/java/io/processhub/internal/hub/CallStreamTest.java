@@ -28,9 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Streams of calls while children move, restart and are taken over: every call is
- * answered once or fails with a reason, none is carried out twice, none overtakes another
- * of its caller, and what was answered was carried out.
+ * Tests streams of calls while children migrate, restart and are taken over. Every call
+ * completes once or fails with a reason, no call is executed twice, each caller's calls
+ * stay in order, and every successful call was executed.
  */
 class CallStreamTest {
 
@@ -59,7 +59,7 @@ class CallStreamTest {
         hubs.awaitRunning(KEYS);
     }
 
-    /** One thread that calls all children in turn, with many calls under way. */
+    /** A thread that calls all children in turn, with many calls in flight. */
     private final class Caller {
 
         private final TestMember member;
@@ -110,19 +110,17 @@ class CallStreamTest {
             assertThat(this.done).hasValue((int) this.next.values().stream().mapToLong(Long::longValue).sum());
             this.next.keySet().forEach((key) -> {
                 List<Long> carriedOut = CallStreamTest.this.book.of(key, this.name);
-                assertThat(carriedOut).as("order of %s at %s, each once", this.name, key)
+                assertThat(carriedOut).as("calls from %s to %s, in order and without duplicates", this.name, key)
                     .isSortedAccordingTo((a, b) -> (a < b) ? -1 : 1)
                     .doesNotHaveDuplicates();
-                assertThat(new HashSet<>(carriedOut)).as("carried out of what was answered")
+                assertThat(new HashSet<>(carriedOut)).as("executed calls include all successful calls")
                     .containsAll(this.answered.getOrDefault(key, new ConcurrentLinkedQueue<>()));
             });
         }
 
     }
 
-    /**
-     * Calls from four threads on the first members while something happens to the others.
-     */
+    /** Call from four threads on the first members while a fault is injected. */
     private List<Caller> callDuring(TestHubs hubs, int callers, Trouble trouble) throws Exception {
         List<Caller> all = new ArrayList<>();
         List<CompletableFuture<Void>> threads = new ArrayList<>();
@@ -170,7 +168,7 @@ class CallStreamTest {
                 }
                 while (this.left.get() > 0);
             });
-            System.out.printf("%d asks in %d ms while %s members came and went%n", CALLS,
+            System.out.printf("%d calls in %d ms while %s members joined and left%n", CALLS,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis(), guests);
             callers.forEach(Caller::check);
             assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isEmpty());
@@ -178,7 +176,7 @@ class CallStreamTest {
     }
 
     @Test
-    void whenAMemberIsKilledOnlyCallsThatItHadFailAndSaySo() throws Exception {
+    void onlyCallsInFlightToKilledMemberFail() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             join(hubs);
             join(hubs);
@@ -201,7 +199,7 @@ class CallStreamTest {
     }
 
     @Test
-    void callsToChildrenThatFailAndRestartAreHeldMeanwhile() throws Exception {
+    void callsAreBufferedWhileChildrenRestart() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             join(hubs);
             join(hubs);

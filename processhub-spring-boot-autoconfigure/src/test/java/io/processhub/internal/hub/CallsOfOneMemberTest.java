@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** What applications may ask, of one member that all tests share. */
+/** Tests the template's operations on a single member that all tests share. */
 @ExtendWith(OutputCaptureExtension.class)
 class CallsOfOneMemberTest {
 
@@ -67,7 +67,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void tagsAndMetadataOfTheCallReachEveryChildAndWhatASpecSaysWins() throws Exception {
+    void startOptionsAddTagsAndMetadataButSpecTakesPrecedence() throws Exception {
         StartOptions options = StartOptions.defaults().tag("call").metadata("tenant", "acme").metadata("tier", "gold");
         start(options, ChildSpec.of("tagged-1", "idle", null),
                 ChildSpec.of("tagged-2", "idle", null).tag("own").metadata("tier", "iron"))
@@ -81,7 +81,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void ifIdsThatExistDoNotRefuseTheCallTheyFailOneByOneAndTheOthersStart() throws Exception {
+    void existingIdsFailIndividuallyWhenCheckExistingIsDisabled() throws Exception {
         start(StartOptions.defaults(), ChildSpec.of("there", "idle", null)).orThrow();
         StartResult result = start(StartOptions.defaults().checkExisting(false), ChildSpec.of("there", "idle", null),
                 ChildSpec.of("new", "idle", null));
@@ -96,7 +96,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void withoutRollbackTheOthersOfACallGoOn() throws Exception {
+    void validChildrenOfBatchStartWithoutRollback() throws Exception {
         StartResult result = start(StartOptions.defaults(), ChildSpec.of("good", "idle", null),
                 ChildSpec.of("bad-1", "nonsense", null), ChildSpec.of("bad-2", "nonsense", null));
         assertThat(result.ids()).containsExactly("good");
@@ -107,7 +107,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void failuresThatAreExpectedStayOutOfTheLog(CapturedOutput output) throws Exception {
+    void startFailuresAreNotLoggedWhenLogFailuresIsDisabled(CapturedOutput output) throws Exception {
         start(StartOptions.defaults().logFailures(false), ChildSpec.of("quiet", "nonsense", null));
         start(StartOptions.defaults(), ChildSpec.of("loud", "nonsense", null));
         await().atMost(SOON).until(() -> output.getOut().contains("'loud'"));
@@ -115,7 +115,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void aLookupTellsWhatAChildIsWhereItRunsAndHowItFares() throws Exception {
+    void lookupReturnsSpecLocationAndState() throws Exception {
         start(StartOptions.defaults(), ChildSpec.of("seen", "idle", null).metadata("k", "v")).orThrow();
         await().atMost(SOON).until(() -> find("seen").active().orElseThrow().state() == Claim.State.RUNNING);
         ChildRecord row = find("seen");
@@ -131,14 +131,14 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void aHubIsAliveWholeAndKnowsItselfAsItsOnlyMember() {
+    void singleMemberIsAliveAndNotPartitioned() {
         assertThat(member().template.isAlive()).isTrue();
         assertThat(member().template.isPartitioned()).isFalse();
         assertThat(member().template.members()).containsExactly(member().template.localMember());
     }
 
     @Test
-    void theModeSaysWhichChildrenRunAgainAndTheOthersAreGone() throws Exception {
+    void restartModeDecidesWhetherChildIsRestartedOrRemoved() throws Exception {
         for (Mode mode : Mode.values()) {
             RestartPolicy policy = RestartPolicy.DEFAULT.withMode(mode);
             start(StartOptions.defaults(), ChildSpec.of("returns-" + mode, "returns", null).restart(policy),
@@ -154,7 +154,7 @@ class CallsOfOneMemberTest {
     }
 
     @Test
-    void aChildThatWasStoppedMayBeStartedAgainUnderAGreaterEpoch() throws Exception {
+    void stoppedChildCanBeStartedAgainWithHigherEpoch() throws Exception {
         start(StartOptions.defaults(), ChildSpec.of("twice", "idle", null)).orThrow();
         long before = find("twice").epoch();
         member().template.stop("twice").get(30, TimeUnit.SECONDS).orThrow();
@@ -162,9 +162,9 @@ class CallsOfOneMemberTest {
         assertThat(find("twice").epoch()).isGreaterThan(before);
     }
 
-    /** The only test that may end its hub has one of its own. */
+    /** Uses its own hub because it stops the hub. */
     @Test
-    void aHubEndsThoughAChildDoesNot() throws Exception {
+    void hubStopsEvenIfChildIsStuck() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember ending = hubs.join(() -> new Workers().with("deaf", (child) -> RELEASE.join()));
             ending.template.startAll(List.of(ChildSpec.of("deaf", "deaf", null), ChildSpec.of("other", "idle", null)))

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Calls to children of which one replica is active and another one stands by. */
+/** Tests calls to children that have an active replica and a standby. */
 class CallsToReplicasTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -48,7 +48,7 @@ class CallsToReplicasTest {
     }
 
     @Test
-    void callsGoToTheActiveReplicaAndToTheNextOneThatIsWhenItIsLost() throws Exception {
+    void callsGoToActiveReplicaAndToPromotedStandbyAfterCrash() throws Exception {
         Replication standby = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE);
         try (TestHubs hubs = new TestHubs(standby, new Divergence())) {
             TestMember first = join(hubs);
@@ -64,7 +64,7 @@ class CallsToReplicasTest {
             for (int i = 0; i < CHILDREN; i++) {
                 tally(first, i).count();
                 tally(second, i).count();
-                assertThat(tally(first, i).value()).as("both went to the same one").isEqualTo(2);
+                assertThat(tally(first, i).value()).as("both calls reached the same replica").isEqualTo(2);
             }
             assertThat(IntStream.range(0, CHILDREN).mapToObj((i) -> holder(first, i))).contains(second.id());
             hubs.kill(second);
@@ -73,13 +73,13 @@ class CallsToReplicasTest {
                 assertThat(tally(first, i).count()).isGreaterThan(0);
                 assertThat(holder(first, i)).isEqualTo(first.id());
             }
-            assertThat(this.habits.built.get()).as("nothing was built anew").isEqualTo(2 * CHILDREN);
+            assertThat(this.habits.built.get()).as("no bean was recreated").isEqualTo(2 * CHILDREN);
         }
     }
 
     /**
-     * Answers its role; an order to wait is obeyed by those that stand by, although an
-     * interrupt says otherwise: a process that is killed has no last words.
+     * Returns its role. A standby blocks on the message "wait" and ignores interrupts,
+     * because a killed process would not send a response.
      */
     private static final class Standby implements ChildProcess<@Nullable Object>, MessageReceiver<String> {
 
@@ -116,7 +116,7 @@ class CallsToReplicasTest {
     }
 
     @Test
-    void everyReplicaIsAskedThoseThatStandByToo() throws Exception {
+    void askAllReachesStandbysToo() throws Exception {
         Replication standby = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE);
         CompletableFuture<Role> waiting = new CompletableFuture<>();
         CompletableFuture<?> released = new CompletableFuture<>();
@@ -133,7 +133,7 @@ class CallsToReplicasTest {
             MemberId active = hub.activeReplica("s").map(Claim::member).orElseThrow();
             for (TestMember asking : hubs.members()) {
                 await().atMost(SOON)
-                    // a replica may be asked before it has been started
+                    // The call may arrive before the replica has started.
                     .ignoreException(CompletionException.class)
                     .untilAsserted(() -> assertThat(roles(asking.template.askAll("s", "", Role.class))).hasSize(2)
                         .containsEntry(active, Role.ACTIVE)

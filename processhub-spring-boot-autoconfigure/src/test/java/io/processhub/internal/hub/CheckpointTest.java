@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What children have kept is where they go on from, on real Hazelcast members. */
+/** Tests that children resume from their checkpoints, on real Hazelcast members. */
 class CheckpointTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -75,7 +75,7 @@ class CheckpointTest {
         return Objects.requireNonNull(member.workers.running().get(ChildKey.of(key)));
     }
 
-    /** Its only child fails. */
+    /** Make the member's only child fail. */
     private static void failAll(TestMember member) {
         await().atMost(SOON).until(() -> member.workers.running().size() == 1);
         member.workers.failAll();
@@ -133,7 +133,7 @@ class CheckpointTest {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    /** How far each child has counted in the state that the store has by now. */
+    /** Return each child's count as currently saved in the store. */
     private static List<Long> counts(TestMember member, List<String> keys) throws Exception {
         HazelcastStateStore store = new HazelcastStateStore(member.instance, "test");
         List<Long> counts = new ArrayList<>();
@@ -146,7 +146,7 @@ class CheckpointTest {
     }
 
     @Test
-    void theLateCheckpointOfAZombieIsRefusedAndItIsInactiveFromThenOn() throws Exception {
+    void lateCheckpointOfReplacedInstanceIsRejectedAndFencesIt() throws Exception {
         TestMember member = join();
         TallyApi tally = startAndKeepOne(member, "z");
         awaitAllWritten(member);
@@ -164,9 +164,9 @@ class CheckpointTest {
         assertThat(counts(member, List.of("z"))).containsExactly(1L);
     }
 
-    /** As after a split, when the registry has forgotten the claim that was later. */
+    /** This can happen after a partition, when the registry has lost the newer claim. */
     @Test
-    void aChildWhoseStateIsAheadOfItsClaimGoesOnUnderAGreaterOne() throws Exception {
+    void childResumesWithHigherEpochWhenStoredStateIsNewerThanItsClaim() throws Exception {
         TestMember member = join();
         TallyApi tally = startAndKeepOne(member, "z");
         awaitAllWritten(member);
@@ -185,7 +185,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aChildThatIsStoppedAndStartedAnewStartsFreshAndNothingIsLeftBehind() throws Exception {
+    void stopDeletesStateSoNextStartIsFresh() throws Exception {
         TestMember member = join();
         join();
         startAndKeepOne(member, "s");
@@ -196,7 +196,7 @@ class CheckpointTest {
     }
 
     @Test
-    void whatWasLeftBehindIsNotInheritedEither() throws Exception {
+    void leftoverStateOfEarlierStartIsNotInherited() throws Exception {
         TestMember member = join();
         StateStore store = new HazelcastStateStore(member.instance, "test");
         answer(store.save(new StateClaim(ChildKey.of("s"), 4711, 1), 1,
@@ -222,12 +222,12 @@ class CheckpointTest {
     }
 
     @Test
-    void whatCannotBeKeptIsSaidAndTheLastGoodCheckpointStays() throws Exception {
+    void invalidCheckpointIsRejectedAndLastGoodOneIsRetained() throws Exception {
         TestMember member = join();
         TallyApi tally = startAndKeepOne(member, "a");
         assertThat(tally.keepLarge(2_000_000)).matches(
                 "state of child 'a': 20000\\d\\d bytes \\(expected: at most 1048576, which is processhub.max-state-size\\)");
-        assertThat(tally.keepUnserialisable()).startsWith("state of child 'a': io.processhub.internal.hub.Tally$Count")
+        assertThat(tally.keepUnserialisable()).startsWith("state of child 'a': " + Tally.Count.class.getName())
             .contains("cannot be serialized", "nobody may read this");
         failAll(member);
         await().atMost(SOON).until(() -> this.habits.runs.get() == 2);
@@ -235,7 +235,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aChildWithoutStateIsToldWhatItLacksAndTheStoreIsNotTouched() throws Exception {
+    void checkpointFailsWhenChildDoesNotImplementHandover() throws Exception {
         CompletableFuture<String> heard = new CompletableFuture<>();
         TestMember member = this.hubs.join(() -> new Workers().with("stateless", (child) -> {
             try {
@@ -253,7 +253,7 @@ class CheckpointTest {
     }
 
     @Test
-    void ofManyCheckpointsInQuickSuccessionFewAreWrittenAndTheNewestIs() throws Exception {
+    void rapidCheckpointsAreCoalescedAndNewestIsWritten() throws Exception {
         TestMember member = join();
         TallyApi tally = start(member, "busy");
         ChildContext<?> child = running(member, "busy");
@@ -270,7 +270,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aStoreThatDoesNotAnswerHoldsUpNobodyElse() throws Exception {
+    void unresponsiveStoreDoesNotBlockStatelessChildren() throws Exception {
         MemoryStateStore slow = new MemoryStateStore();
         this.hubs.keeping((store) -> new StateKeeping(slow, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
         TestMember member = join();
@@ -294,7 +294,7 @@ class CheckpointTest {
     }
 
     @Test
-    void aRestartOnTheSameMemberBeginsWithWhatTheStoreHasNotTakenYet() throws Exception {
+    void restartOnSameMemberResumesFromUnwrittenCheckpoint() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
         this.hubs.keeping((store) -> new StateKeeping(failing, new JsonStateSerializer(), 1000,
                 new HandoverSettings(Duration.ofMillis(50), HandoverSettings.OnFailure.STAY)));

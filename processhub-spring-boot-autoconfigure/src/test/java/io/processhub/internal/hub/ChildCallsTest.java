@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 /**
- * Calls to children on two members, which all tests share: what gets through, and what
- * callers are told.
+ * Tests the results and failures of calls to children, on two members that all tests
+ * share.
  */
 class ChildCallsTest {
 
@@ -74,7 +74,7 @@ class ChildCallsTest {
         return HUBS.members().getFirst();
     }
 
-    /** A child on each of the two members. */
+    /** Return the ID of one child from each of the two members. */
     private static List<String> oneOnEach() {
         return HUBS.members()
             .stream()
@@ -101,7 +101,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aChildIsAskedAndToldFromEveryMemberWhereverItRuns() throws Exception {
+    void askAndTellWorkFromEveryMember() throws Exception {
         for (int i = 0; i < 20; i++) {
             for (TestMember member : HUBS.members()) {
                 String caller = member.id().value();
@@ -115,7 +115,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aClientCallsMethodsThatAnswerNowLaterOrNothingAndItsOwnDefaultMethods() throws Exception {
+    void clientSupportsSyncAsyncVoidAndDefaultMethods() throws Exception {
         for (int i = 0; i < 20; i++) {
             LedgerApi ledger = caller().template.client(LedgerApi.class, "k" + i, Duration.ofSeconds(30));
             Entry entry = new Entry("k" + i, "c", i);
@@ -128,7 +128,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void whatCanBeChangedIsNeverSharedEvenWithinOneMember() {
+    void mutableArgumentsAreCopiedEvenForLocalCalls() {
         for (int i = 0; i < 20; i++) {
             List<String> lines = new ArrayList<>(List.of("mine"));
             assertThat(caller().template.client(LedgerApi.class, "k" + i).lengthen(lines)).isEqualTo(2);
@@ -137,7 +137,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aChildThatThrowsGivesTypeAndTextToTheCaller() throws Exception {
+    void callerReceivesTypeAndMessageOfChildException() throws Exception {
         for (int i = 0; i < 20; i++) {
             ChildCallException ex = failure(caller().template.ask("k" + i, new Entry("k" + i, "c", -5), Long.class));
             assertThat(ex.reason()).isEqualTo(Reason.CHILD_THREW);
@@ -147,7 +147,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aCallThatTakesTooLongTimesOutAndTheNextOneIsAnsweredAllTheSame() {
+    void slowCallTimesOutAndNextCallSucceeds() {
         for (String id : oneOnEach()) {
             LedgerApi ledger = caller().template.client(LedgerApi.class, id);
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> ledger.sleep(Duration.ofSeconds(4)))
@@ -158,7 +158,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void anUnknownOrStoppedChildIsNamed() throws Exception {
+    void callToUnknownOrStoppedChildFails() throws Exception {
         ChildCallException ex = failure(caller().template.tell("nobody", "hello"));
         assertThat(ex.reason()).isEqualTo(Reason.UNKNOWN_CHILD);
         assertThat(ex).hasMessage("child 'nobody': there is no such child");
@@ -169,7 +169,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aStopLetsACallEndAlsoIfTheChildPutsItsInterruptBack() throws Exception {
+    void stopLetsCallFinishEvenIfChildRestoresInterruptFlag() throws Exception {
         start(List.of(ChildSpec.of("polite", "polite", null)));
         CompletableFuture<Integer> call = caller().template.client(LedgerApi.class, "polite").crowd();
         POLITELY_CALLED.get(30, TimeUnit.SECONDS);
@@ -179,7 +179,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void whatCannotTravelIsSaid() throws Exception {
+    void callFailsWhenArgumentOrReplyIsNotSerializable() throws Exception {
         for (int i = 0; i < 20; i++) {
             LedgerApi ledger = caller().template.client(LedgerApi.class, "k" + i);
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(ledger::unwritable)
@@ -192,14 +192,14 @@ class ChildCallsTest {
     }
 
     @Test
-    void aChildThatDoesNotUnderstandIsNamedWithWhatItLacks() throws Exception {
+    void unsupportedCallFailsAndNamesWhatIsMissing() throws Exception {
         start(List.of(ChildSpec.of("mute", "idle", null)));
         ChildCallException ex = failure(caller().template.tell("mute", "hello"));
         assertThat(ex.reason()).isEqualTo(Reason.NOT_SUPPORTED);
         assertThat(ex).hasMessageContaining("does not implement MessageReceiver");
         assertThatExceptionOfType(ChildCallException.class)
             .isThrownBy(() -> caller().template.client(LedgerApi.class, "mute").add(new Entry("mute", "c", 1)))
-            .withMessageContaining("has no method io.processhub.internal.hub.LedgerApi#add");
+            .withMessageContaining("has no method " + LedgerApi.class.getName() + "#add");
         assertThatIllegalArgumentException().isThrownBy(() -> caller().template.client(Ledger.class, "k1"))
             .withMessageContaining("(expected: an interface)");
         assertThatIllegalArgumentException().isThrownBy(() -> caller().template.client(Hasty.class, "k1"))
@@ -207,7 +207,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aParkedChildIsNamedWithItsError() throws Exception {
+    void callToParkedChildFailsWithItsError() throws Exception {
         start(List.of(ChildSpec.of("doomed", "doomed", null)));
         await().atMost(Duration.ofSeconds(30))
             .untilAsserted(() -> assertThat(failure(caller().template.tell("doomed", "hello")))
@@ -242,7 +242,7 @@ class ChildCallsTest {
     }
 
     @Test
-    void aHubThatHasStoppedRefusesCalls() throws Exception {
+    void stoppedHubRejectsCalls() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             member.hub.stop(Duration.ofSeconds(30));
@@ -258,7 +258,7 @@ class ChildCallsTest {
 
     }
 
-    /** Jackson cannot write it. */
+    /** A value that Jackson cannot serialize. */
     static final class Unwritable {
 
         public @Nullable Object getSecret() {

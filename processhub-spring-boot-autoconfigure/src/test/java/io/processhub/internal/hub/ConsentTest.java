@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children that are asked whether they may move. */
+/** Tests children that defer their migration with {@code readyToMove()}. */
 class ConsentTest {
 
     private static final int CHILDREN = 24;
@@ -22,7 +22,7 @@ class ConsentTest {
 
     private final Tally.Habits habits = new Tally.Habits();
 
-    /** Asks often, and not for long. */
+    /** A migration strategy with a short retry interval and a short deferral limit. */
     private record Impatient() implements MigrationStrategy {
 
         @Override
@@ -60,7 +60,7 @@ class ConsentTest {
     }
 
     @Test
-    void aChildThatIsNeverReadyMovesAllTheSameWhenItHasAskedForTimeForTooLong() throws Exception {
+    void childThatIsNeverReadyMovesAfterMaxDeferTime() throws Exception {
         this.habits.ready = false;
         try (TestHubs hubs = new TestHubs(new Impatient())) {
             TestMember first = join(hubs);
@@ -77,7 +77,7 @@ class ConsentTest {
                 .filter(MigrationDeferred.class::isInstance)
                 .map((event) -> ((MigrationDeferred) event).key())
                 .distinct()).hasSizeGreaterThanOrEqualTo(moved);
-            assertThat(this.habits.asked.get()).as("each was asked more than once").isGreaterThan(moved);
+            assertThat(this.habits.asked.get()).as("readyToMove() was called repeatedly").isGreaterThan(moved);
             IntStream.range(0, CHILDREN).forEach((i) -> assertThat(tally(first, i).value()).isEqualTo(1));
         }
     }

@@ -10,8 +10,8 @@ import io.processhub.MessageReceiver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child that counts its calls and keeps the count. Every other one asks again and again
- * whether it may go on, the others sleep.
+ * A child that counts its calls and checkpoints the count. Half of the children poll
+ * {@code isActive()}, and the others sleep.
  */
 final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, MessageReceiver<String> {
 
@@ -33,7 +33,10 @@ final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, M
         this.workers = workers;
     }
 
-    /** Workers of a member whose children of type "counter" are counted together. */
+    /**
+     * Return a member's child types, whose "counter" children report to the given
+     * checker.
+     */
     static Workers workers(Counts counts, Object place) {
         Workers workers = new Workers();
         return workers.withBean("counter", () -> new Counter(counts, place, workers));
@@ -52,7 +55,7 @@ final class Counter implements ChildProcess<@Nullable Object>, Handover<Long>, M
         });
     }
 
-    /** Answers the count, which is kept soon. */
+    /** Increment, checkpoint and return the count. */
     @Override
     public synchronized Object receive(String message) {
         ChildContext<?> child = this.context.join();

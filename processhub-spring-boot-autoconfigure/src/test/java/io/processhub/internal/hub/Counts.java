@@ -18,10 +18,10 @@ import io.processhub.internal.runtime.StateStore;
 import io.processhub.runtime.StoredState;
 
 /**
- * What the children of type {@link Counter} have done on all members: under which epochs
- * they were active, and up to where their counts are kept. Keeps what must not be: one
- * that is active when a later claim has been, and one that counts on from less than was
- * kept. No id may be given to two children.
+ * Tracks the {@link Counter} children of all members: the epochs in which they were
+ * active and the counts that they persisted. Records a violation if a child is active
+ * after a newer claim became active, or resumes from less than the persisted count. Child
+ * IDs must not be reused.
  */
 final class Counts {
 
@@ -29,7 +29,7 @@ final class Counts {
 
     private final Map<ChildKey, Kept> kept = new HashMap<>();
 
-    /** Weak, as hundreds of members die in an hour. */
+    /** Weak, because a soak test kills hundreds of members per hour. */
     private final Set<Object> dead = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final List<String> violations = new ArrayList<>();
@@ -38,18 +38,18 @@ final class Counts {
 
     private boolean doubting;
 
-    /** The latest epoch under which a child was seen active, and when it was first. */
+    /** The newest epoch in which a child was seen active, and when it was first seen. */
     private record Acting(long epoch, long since) {
     }
 
-    /** The newest count that is in the store, and under which epoch it got there. */
+    /** The highest count in the store, and the epoch that wrote it. */
     private record Kept(long epoch, long count) {
     }
 
     /**
-     * Asks a child whether it may act, as it does before everything that must not happen
-     * twice. Replicas that stand by may go on, but not act.
-     * @param place where it runs
+     * Check {@code isActive()}, as a child does before any action that must not happen
+     * twice. A standby may continue but is not recorded as acting.
+     * @param place the member that runs the child
      */
     boolean mayGoOn(Object place, ChildContext<?> child) {
         long asked = System.nanoTime();
@@ -78,8 +78,8 @@ final class Counts {
     }
 
     /**
-     * A child is about to count on. What it has lost shows only now: each call makes up
-     * for some of it.
+     * Check the count before a child increments it. Lost state must be detected now,
+     * because each call hides part of the loss.
      */
     synchronized void countsOn(Object place, ChildContext<?> child, long count) {
         Kept newest = this.kept.get(child.key());
@@ -93,17 +93,17 @@ final class Counts {
         }
     }
 
-    /** How often a count was compared with one that was kept under an earlier epoch. */
+    /** Return how often a count was compared with one persisted in an earlier epoch. */
     synchronized int comparisons() {
         return this.comparisons;
     }
 
-    /** What runs there acts no more, as if its process had been killed. */
+    /** Ignore the member's children from now on, as if its process had been killed. */
     synchronized void kill(Object place) {
         this.dead.add(place);
     }
 
-    /** Remembers what a store has taken. */
+    /** Decorate a store so that every accepted write is recorded. */
     StateStore watched(StateStore store) {
         return new StateStore() {
 
@@ -138,8 +138,8 @@ final class Counts {
     }
 
     /**
-     * While a member dies whose states have no backups yet, nothing counts as kept: not
-     * what was, nor what it takes in its last moment.
+     * Set whether persisted counts may be lost. While a member with incomplete backups is
+     * being killed, neither earlier writes nor its last ones count as persisted.
      */
     synchronized void doubt(boolean doubting) {
         this.doubting = doubting;

@@ -25,12 +25,12 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 
 /**
- * Whoever uses the hub: starts children, calls them all the while, stops some again, and
- * remembers what it was answered.
+ * A client workload that starts children, calls them continuously, stops some of them,
+ * and records the results.
  */
 final class Customers {
 
-    /** Longer where several clusters share a small machine. */
+    /** Increase this interval when several clusters share a small machine. */
     static final Duration BETWEEN_CALLS = Duration
         .ofMillis(Integer.getInteger("processhub.millis-between-calls", LongRun.size(500, 50)));
 
@@ -47,14 +47,15 @@ final class Customers {
     private int started;
 
     /**
-     * None is stopped while fewer run: starts fail more often, and none would be left.
+     * No child is stopped while fewer than this number run. Starts fail more often than
+     * stops, so otherwise no children would remain.
      */
     private int wanted;
 
-    /** Hubs that have said that nothing of a start is left, nor comes. */
+    /** The hub that reported each child's start as rolled back, by child ID. */
     private final Map<String, ProcessHubTemplate> rolledBack = new HashMap<>();
 
-    /** Starts some children and stops others, unless the hub takes no requests now. */
+    /** Start some children and stop others, unless the hub currently rejects requests. */
     CompletableFuture<?> startAndStop(ProcessHubTemplate hub, Random random, int count) {
         try {
             return CompletableFuture.allOf(start(hub, count, PATIENCE), stop(hub, random, count))
@@ -65,7 +66,7 @@ final class Customers {
         }
     }
 
-    /** Starts children with names of their own. */
+    /** Start children with unique IDs. */
     CompletableFuture<StartResult> start(ProcessHubTemplate hub, int count, Duration timeout) {
         int first = this.started;
         this.started += count;
@@ -90,7 +91,7 @@ final class Customers {
         return result;
     }
 
-    /** Stops children that run; whether they do so any more is not known till then. */
+    /** Stop random running children. Their status is unknown until the stop completes. */
     private CompletableFuture<?> stop(ProcessHubTemplate hub, Random random, int count) {
         Set<String> chosen = new HashSet<>();
         List<String> all = List.copyOf(running());
@@ -114,14 +115,14 @@ final class Customers {
         return result;
     }
 
-    /** Children that were answered to run, and not told to stop since. */
+    /** Return the children that started successfully and have not been stopped since. */
     synchronized Set<String> running() {
         return new TreeSet<>(this.running);
     }
 
     /**
-     * Children that were answered to be stopped, or to be as if they had never been
-     * started: by members that are here to see to that.
+     * Return the children that were reported as stopped or rolled back. A rollback counts
+     * only while the member that must complete it is alive.
      */
     synchronized Set<String> absent() {
         this.rolledBack.values().removeIf((hub) -> !hub.isAlive());
@@ -130,7 +131,7 @@ final class Customers {
         return all;
     }
 
-    /** Calls every child that has answered its last call, or has not in time. */
+    /** Call every running child that has no call in flight. */
     void call(ProcessHubTemplate hub) {
         for (String id : running()) {
             if (this.calling.add(id)) {
@@ -140,19 +141,19 @@ final class Customers {
                         .whenComplete((none, failure) -> this.calling.remove(id));
                 }
                 catch (RuntimeException ex) {
-                    // no quorum, or a member that leaves
+                    // The member has no quorum or is leaving.
                     this.calling.remove(id);
                 }
             }
         }
     }
 
-    /** How many of these calls were answered. */
+    /** Return the number of successful calls. */
     long answers() {
         return this.answers.sum();
     }
 
-    /** Counts of children, by their names; those that do not answer are missing. */
+    /** Return the counts by child ID, omitting children that do not respond. */
     Map<String, Long> counts(ProcessHubTemplate hub, Set<String> ids, Duration timeout) {
         Map<String, Long> counts = new ConcurrentHashMap<>();
         CompletableFuture

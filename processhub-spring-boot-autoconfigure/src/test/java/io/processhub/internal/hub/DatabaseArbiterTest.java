@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** One or two members, and a database that says which of them count. */
+/** Tests one or two members whose voter set is decided by a database. */
 class DatabaseArbiterTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -32,7 +32,7 @@ class DatabaseArbiterTest {
 
     private volatile boolean away;
 
-    /** Members do not reach the database while it is away. */
+    /** Return an arbiter that fails while the database is marked as unavailable. */
     private Arbiter arbiter() {
         Arbiter arbiter = this.database.get();
         return (question) -> this.away ? CompletableFuture.failedFuture(new IllegalStateException("away"))
@@ -44,7 +44,7 @@ class DatabaseArbiterTest {
     }
 
     @Test
-    void theOneThatIsLeftGoesOnAndWhoeverComesNextNeedNotWait() throws Exception {
+    void survivorContinuesAndNextMemberGainsQuorumWithoutWaiting() throws Exception {
         try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
             TestMember first = hubs.join();
             first.template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
@@ -66,7 +66,7 @@ class DatabaseArbiterTest {
     }
 
     @Test
-    void membersThatSeeEachOtherGoOnWithoutTheDatabase() throws Exception {
+    void connectedMembersContinueWithoutDatabase() throws Exception {
         try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
@@ -77,7 +77,7 @@ class DatabaseArbiterTest {
             assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
             first.events.clear();
             this.away = true;
-            // longer than any lease lasts
+            // Wait longer than any lease lasts.
             await().during(Duration.ofSeconds(3)).atMost(SOON).until(() -> hubs.running().size() == CHILDREN);
             assertThat(first.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance);
             hubs.kill(second);

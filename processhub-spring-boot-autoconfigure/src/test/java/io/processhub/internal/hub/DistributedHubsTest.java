@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Distribution strategies in hubs of real members. */
+/** Tests the distribution strategies on real members. */
 class DistributedHubsTest {
 
     private static List<ChildSpec> idle(int from, int to) {
@@ -45,7 +45,7 @@ class DistributedHubsTest {
     }
 
     @Test
-    void underBoundedLoadNoMemberRunsMuchMoreThanTheAverageAlsoAfterAJoinAndACrash() throws Exception {
+    void boundedLoadLimitsEachShareAfterJoinAndCrash() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new BoundedLoad())) {
             TestMember first = hubs.join();
             hubs.join();
@@ -59,7 +59,10 @@ class DistributedHubsTest {
         }
     }
 
-    /** Members that start at once know of each other's children a moment later only. */
+    /**
+     * Wait for the bound, because members learn of each other's concurrent starts with a
+     * delay.
+     */
     private static void awaitNobodyAbove(TestHubs hubs, long bound) {
         hubs.awaitRunning(1200);
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
@@ -96,7 +99,7 @@ class DistributedHubsTest {
     }
 
     @Test
-    void guidedStartsWithoutAMappingAreRefused() throws Exception {
+    void guidedStartWithoutMappingIsRejected() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false))) {
             TestMember member = hubs.join();
             StartResult none = member.template.startAll(idle(0, 1)).get(30, TimeUnit.SECONDS);
@@ -113,9 +116,11 @@ class DistributedHubsTest {
         }
     }
 
-    /** Members that differ on who is busy would leave the second one to each other. */
+    /**
+     * Members that disagree about load could each leave the second replica to the other.
+     */
     @Test
-    void underALoadBalancerAStartIsAnsweredWithBothReplicas() throws Exception {
+    void startResultContainsBothReplicasUnderLoadBalancer() throws Exception {
         Replication two = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer(), two, new Divergence(),
@@ -132,7 +137,7 @@ class DistributedHubsTest {
     }
 
     @Test
-    void membersTellEachOtherTheirLoadAndAJoinMovesNothing() throws Exception {
+    void membersShareTheirLoadAndJoinMovesNothing() throws Exception {
         LoadSampling often = new LoadSampling(Duration.ofMillis(100), 30, 0.9);
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer(often, false))) {
             TestMember first = hubs.join();

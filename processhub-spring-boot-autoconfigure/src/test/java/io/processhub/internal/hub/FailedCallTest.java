@@ -51,7 +51,7 @@ class FailedCallTest {
     }
 
     @Test
-    void itsCausesAreToldToTheCallerAndItsTraceIsLoggedOnceWithTheChild(CapturedOutput output) throws Exception {
+    void callerReceivesCausesAndStackTraceIsLoggedOnce(CapturedOutput output) throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-7", "reader", null),
                 new BrokenReader(), BrokenReader.class, Role.ACTIVE, null);
         child.start();
@@ -70,7 +70,7 @@ class FailedCallTest {
     }
 
     @Test
-    void anExceptionWithAllTheDataInItIsToldInShort() throws Exception {
+    void hugeExceptionMessageIsTruncated() throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-8", "reader", null),
                 new BrokenReader(), BrokenReader.class, Role.ACTIVE, null);
         child.start();

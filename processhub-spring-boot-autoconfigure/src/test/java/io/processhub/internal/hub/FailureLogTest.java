@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FailureLogTest {
 
     @Test
-    void whatFailsAgainAndAgainIsToldEveryTenSeconds(CapturedOutput output) {
+    void repeatedFailureIsLoggedEveryTenSeconds(CapturedOutput output) {
         AtomicLong now = new AtomicLong();
         FailureLog log = new FailureLog("feeds", now::get);
         for (int i = 0; i < 2000; i++) {

@@ -24,14 +24,14 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children of the configuration, some of which somebody has stopped. */
+/** Tests the start of configured children when some of them were stopped manually. */
 @NullUnmarked
 @ExtendWith(OutputCaptureExtension.class)
 class FirstStartTest {
 
     private final Set<ChildKey> stopped = ConcurrentHashMap.newKeySet();
 
-    /** Knows what was stopped, and nothing else. */
+    /** A store that only reports which children were stopped. */
     private final class Memory implements RegistryStore {
 
         @Override
@@ -60,7 +60,7 @@ class FirstStartTest {
     }
 
     @Test
-    void whatIsStoppedAfterTheStoreWasAskedStaysStopped(CapturedOutput output) throws Exception {
+    void childStoppedAfterStoreQueryStaysStopped(CapturedOutput output) throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             member.template.startAll(specs("a", "b")).join().orThrow();
@@ -72,7 +72,7 @@ class FirstStartTest {
     }
 
     @Test
-    void withoutAStoreWhatWasStoppedStartsWithTheNextMember(CapturedOutput output) throws Exception {
+    void withoutStoreStoppedChildStartsWithNextMember(CapturedOutput output) throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             member.template.startAll(specs("a")).join().orThrow();
@@ -84,7 +84,7 @@ class FirstStartTest {
     }
 
     @Test
-    void whatIsStoppedWhileAMemberWaitsForItsQuorumStaysStopped(CapturedOutput output) throws Exception {
+    void childStoppedWhileMemberAwaitsQuorumStaysStopped(CapturedOutput output) throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             TestMember first = hubs.join();
             begin(first, "a", "b", "c");

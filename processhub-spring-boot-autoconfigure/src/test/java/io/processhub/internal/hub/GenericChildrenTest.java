@@ -40,9 +40,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/**
- * Children whose class leaves to another one, or to a bean method, what their types are.
- */
+/** Tests generic children whose type arguments come from a subclass or a bean method. */
 class GenericChildrenTest {
 
     private static final Mail MAIL = new Mail(new UUID(1, 2), new BigDecimal("1.50"));
@@ -64,7 +62,7 @@ class GenericChildrenTest {
     }
 
     @Test
-    void argumentsStateAndCallsAreWhatTheClassSays() throws Exception {
+    void argumentStateAndCallTypesAreResolvedFromClass() throws Exception {
         assertThat(this.mails.find(MAIL.id())).isEqualTo(MAIL);
         assertThat(this.mails.all()).containsExactly(MAIL);
         assertThat(this.mails.later(MAIL.id()).get(30, TimeUnit.SECONDS)).isEqualTo(MAIL);
@@ -73,12 +71,12 @@ class GenericChildrenTest {
     }
 
     @Test
-    void aDefaultMethodIsThatOfTheChildIfItHasOne() {
+    void defaultMethodUsesChildOverrideIfPresent() {
         assertThat(this.mails.size()).isEqualTo(42);
-        assertThat(this.mails.first()).as("of the interface").isEqualTo(MAIL);
+        assertThat(this.mails.first()).as("the interface's default method").isEqualTo(MAIL);
         StringBuilder seen = new StringBuilder();
         this.mails.each((mail) -> seen.append(mail.price()));
-        assertThat(seen).as("takes what cannot travel").hasToString("1.50");
+        assertThat(seen).as("accepts a non-serializable argument").hasToString("1.50");
     }
 
     interface Prices extends Function<UUID, BigDecimal> {
@@ -86,7 +84,7 @@ class GenericChildrenTest {
     }
 
     @Test
-    void defaultMethodsOfTheJdkAreCarriedOutHere() {
+    void jdkDefaultMethodsRunInCaller() {
         assertThat(this.child.client(Prices.class).andThen(BigDecimal::negate)).isNotNull();
     }
 
@@ -97,7 +95,7 @@ class GenericChildrenTest {
     }
 
     @Test
-    void whatAnswersManyTimesIsNoMethodToCall() {
+    void interfaceWithOnlyStreamMethodIsRejected() {
         assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> this.child.client(Feed.class))
             .withMessageContaining("Feed.feed() (expected: a value, void, CompletableFuture");
     }
@@ -110,23 +108,23 @@ class GenericChildrenTest {
     }
 
     @Test
-    void typesOfReactorArriveWhenTheyAreComplete() {
+    void reactorResultsArriveWhenComplete() {
         assertThat(this.mails.one(MAIL.id()).block()).isEqualTo(MAIL);
         assertThat(this.mails.several().collectList().block()).containsExactly(MAIL);
         assertThat(this.mails.none().block()).isNull();
-        assertThat(this.mails.twice().block()).as("of the interface").isEqualTo(List.of(MAIL, MAIL));
+        assertThat(this.mails.twice().block()).as("the interface's default method").isEqualTo(List.of(MAIL, MAIL));
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> this.mails.one(new UUID(0, 0)).block())
             .withMessageContaining("the call threw java.lang.IllegalArgumentException: id: ");
     }
 
     @Test
-    void aMoreExactInterfaceCountsAsWell() {
+    void redeclaredMethodIsCallableThroughSuperinterface() {
         Repo<Mail, UUID> repo = this.mails;
         assertThat(repo.find(MAIL.id())).isEqualTo(MAIL);
     }
 
     @Test
-    void aBeanMethodSaysWhatItsClassDoesNot() throws Exception {
+    void typeArgumentsAreResolvedFromBeanMethod() throws Exception {
         try (var context = new AnnotationConfigApplicationContext(Beans.class)) {
             SpringChildTypes types = new SpringChildTypes(context.getBeanFactory(), "default", List.of("default"),
                     ValueJson.DEFAULT_MAX_SIZE);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Hubs on real Hazelcast members in one JVM, whose news go to one member at a time and
- * must be passed on.
+ * Tests gossip on real Hazelcast members. The fanout is one, so every update must be
+ * forwarded.
  */
 class GossipHubTest {
 
@@ -53,7 +53,7 @@ class GossipHubTest {
     }
 
     @Test
-    void theyFollowEachOtherThroughAJoinACrashAndADrain() throws Exception {
+    void viewsConvergeAfterJoinCrashAndDrain() throws Exception {
         try (TestHubs hubs = new TestHubs(GOSSIP)) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();

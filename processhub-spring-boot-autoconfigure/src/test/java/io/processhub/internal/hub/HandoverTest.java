@@ -39,7 +39,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children that move with their state, or stay because it cannot go along. */
+/** Tests children that migrate with their state, or stay because the handover fails. */
 @ExtendWith(OutputCaptureExtension.class)
 class HandoverTest {
 
@@ -71,7 +71,7 @@ class HandoverTest {
         });
     }
 
-    /** One member with children that have counted to different numbers. */
+    /** Start one member whose children have counted to different numbers. */
     private TestMember counting() throws Exception {
         TestMember member = join(this.habits);
         member.template
@@ -111,7 +111,7 @@ class HandoverTest {
     }
 
     @Test
-    void childrenThatMoveGoOnWithTheirStateAndTheirBeansAreBuiltAhead() throws Exception {
+    void migratedChildrenKeepTheirStateAndUsePrewarmedBeans() throws Exception {
         TestMember first = counting();
         TestMember second = join(this.elsewhere);
         await().atMost(SOON).until(() -> second.workers.running().size() > 3);
@@ -155,7 +155,7 @@ class HandoverTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WORKS")
-    void aChildWhoseStateCannotBeHandedOverGoesOnWithItWhereItIs(Tally.Export how, CapturedOutput output)
+    void childStaysWithItsStateWhenExportFails(Tally.Export how, CapturedOutput output)
             throws Exception {
         keepingFor((how == Tally.Export.BLOCKS) ? Duration.ofMillis(300) : Duration.ofSeconds(30), OnFailure.STAY);
         TestMember first = counting();
@@ -179,7 +179,7 @@ class HandoverTest {
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(first.workers.running()).containsExactlyInAnyOrderEntriesOf(before));
         assertThat(second.workers.running()).isEmpty();
-        assertThat(this.habits.built.get()).as("the same beans").isEqualTo(CHILDREN);
+        assertThat(this.habits.built.get()).as("no bean was recreated").isEqualTo(CHILDREN);
         await().atMost(SOON).until(() -> before.values().stream().allMatch(ChildContext::isActive));
         assertThat(claims(first)).isEqualTo(claims);
         assertThat(tally(second, 0).count()).isEqualTo(1);
@@ -205,7 +205,7 @@ class HandoverTest {
     }
 
     @Test
-    void whenTheStoreDoesNotTakeTheStateTheChildGoesOnWithIt() throws Exception {
+    void childStaysWithItsStateWhenStoreWriteFails() throws Exception {
         MemoryStateStore failing = new MemoryStateStore();
         this.hubs.keeping((store) -> new StateKeeping(failing, new JsonStateSerializer(), 1000,
                 new HandoverSettings(Duration.ofMillis(300), OnFailure.STAY)));
@@ -244,7 +244,7 @@ class HandoverTest {
     }
 
     @Test
-    void whatCannotBeHandedOverInTimeIsNamedAndTakenOver(CapturedOutput output) throws Exception {
+    void childrenNotHandedOverInTimeAreLoggedAndTakenOver(CapturedOutput output) throws Exception {
         TestMember first = counting();
         for (int i = 0; i < CHILDREN; i++) {
             tally(first, i).keep();
@@ -264,7 +264,7 @@ class HandoverTest {
     }
 
     @Test
-    void aChildThatIsNotReadyRunsOnUntouched() throws Exception {
+    void childThatIsNotReadyToMoveKeepsRunning() throws Exception {
         TestMember first = counting();
         this.habits.ready = false;
         TestMember second = join(this.elsewhere);

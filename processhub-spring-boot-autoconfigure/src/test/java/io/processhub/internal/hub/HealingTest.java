@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Hubs whose network is cut and healed, on Hazelcast's own simulated network. */
+/** Tests network partitions and their healing on Hazelcast's simulated network. */
 class HealingTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);
@@ -46,7 +46,7 @@ class HealingTest {
 
     @Tag("long")
     @Test
-    void underDivergenceBothSidesRunEveryChildAndAfterHealingOneCopyOfEachStays() throws Exception {
+    void underDivergenceBothSidesRunEveryChildAndHealingRemovesDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             for (int i = 0; i < 3; i++) {
                 hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
@@ -77,7 +77,7 @@ class HealingTest {
     }
 
     @Test
-    void underAQuorumOnlyTheTwoRunChildrenAndTheLoneMemberIsTakenBackWithoutADuplicate() throws Exception {
+    void underQuorumOnlyMajorityRunsChildrenAndMinorityRejoinsWithoutDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             for (int i = 0; i < 3; i++) {
                 hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
@@ -107,7 +107,7 @@ class HealingTest {
         }
     }
 
-    /** It goes on untouched, or has moved to the member that is back, in one step. */
+    /** Assert that the claim is unchanged or has migrated to the member that rejoined. */
     private static void assertNotDisplaced(ChildKey key, @Nullable Claim before, Claim after, TestMember back) {
         if (!after.member().equals(back.id())) {
             assertThat(after).as("claim of %s", key).isEqualTo(before);

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children of a member that is held up for longer than its lease, and then goes on. */
+/** Tests the children of a member that is paused for longer than its lease. */
 class HeldUpMemberTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Longer than a lease, for calls that wait for it to be renewed. */
+    /** Longer than a lease, because calls wait for the lease to be renewed. */
     private static final Duration HELD_UP = Duration.ofMillis(1500);
 
     @Test
-    void itsChildrenAnswerAgain() throws Exception {
+    void childrenRespondAgainAfterPause() throws Exception {
         try (RestlessHubs hubs = new RestlessHubs(new Singularity(), new MajorityQuorum(3, true))) {
             RestlessMember caller = hubs.join();
             RestlessMember held = hubs.join();

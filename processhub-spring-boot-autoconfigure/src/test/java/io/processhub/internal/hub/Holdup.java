@@ -21,9 +21,9 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds up a member as a pause of its JVM does, but for its children: the hub's loop gets
- * no further than the next thing it does, and no state reaches the store. The children,
- * and the calls to them, go on, and so find out by themselves that their lease is over.
+ * Simulates a JVM pause for a member but not for its children. The hub's loop blocks at
+ * its next cluster or registry operation, and no state reaches the store. The children
+ * and their calls continue, so they must detect the expired lease themselves.
  */
 final class Holdup {
 
@@ -31,12 +31,14 @@ final class Holdup {
 
     private volatile CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
 
-    /** Nothing is held up yet. */
     Holdup(String hubId) {
         this.loop = "processhub-" + hubId;
     }
 
-    /** Answers what ends it, also if it is complete already. */
+    /**
+     * Begin a pause unless one is in progress, and return the future that ends it when
+     * completed.
+     */
     synchronized CompletableFuture<Void> begin() {
         if (this.over.isDone()) {
             this.over = new CompletableFuture<>();
@@ -48,7 +50,7 @@ final class Holdup {
         this.over.join();
     }
 
-    /** Threads of Hazelcast, and of callers, must not be blocked. */
+    /** Block only the hub's loop. Hazelcast threads and callers must not be blocked. */
     private void awaitOnLoop() {
         if (Thread.currentThread().getName().equals(this.loop)) {
             await();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Many children that work all the time while members come and go in order. */
+/** Tests many continuously working children while members join and leave gracefully. */
 class HotSwapTest {
 
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -45,7 +45,9 @@ class HotSwapTest {
         return joined;
     }
 
-    /** Prints how long children were away; the time depends on the machine. */
+    /**
+     * Print the children's downtime, which depends on the machine and is not asserted.
+     */
     private void print(String what, List<Long> pauses) {
         assertThat(pauses).isNotEmpty();
         StringBuilder histogram = new StringBuilder();
@@ -60,7 +62,7 @@ class HotSwapTest {
     }
 
     @Test
-    void aThousandChildrenAreAwayForAMomentOnlyAndNeverRunTwice() throws Exception {
+    void thousandChildrenMigrateAndNeverRunTwice() throws Exception {
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofMillis(100);
             start(hubs, 2, 1000, interval);
@@ -73,7 +75,7 @@ class HotSwapTest {
     }
 
     @Test
-    void allCountOnWithoutAGapThroughAJoinALeaveAndTheReplacementOfAll() throws Exception {
+    void countsHaveNoGapsThroughJoinLeaveAndRollingReplacement() throws Exception {
         int children = LongRun.size(300, 10_000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofSeconds(1);
@@ -98,7 +100,7 @@ class HotSwapTest {
     }
 
     @Test
-    void twoOfThreeLeaveAtTheSameMomentAndTheThirdGoesOnWithEverything() throws Exception {
+    void remainingMemberRunsEverythingWhenTwoOfThreeDrainAtOnce() throws Exception {
         int children = LongRun.size(300, 1000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofMillis(200);
@@ -115,7 +117,7 @@ class HotSwapTest {
     }
 
     @Test
-    void aMemberLeavesWithHalfOfTheChildrenAndAllTheirStates() throws Exception {
+    void leavingMemberHandsOverHalfOfAllChildrenWithState() throws Exception {
         int children = LongRun.size(1000, 20_000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             List<TestMember> members = start(hubs, 2, children, Duration.ofSeconds(5));
@@ -139,14 +141,15 @@ class HotSwapTest {
             for (int i = 0; i < 3; i++) {
                 TestMember newcomer = join(hubs, Duration.ofSeconds(10));
                 await().atMost(LONG).until(() -> newcomer.workers.running().size() > 50);
-                // a child runs twice while it moves
+                // Without handover, a child runs twice while it migrates.
                 await().atMost(LONG)
                     .until(() -> hubs.members().stream().noneMatch((member) -> member.template.isLocked()));
                 hubs.awaitRunning(children, LONG);
             }
             assertThat(hubs.running()).hasSize(children);
-            // one whose thread the machine held up just before its first line counts here
-            assertThat(this.witness.pauses()).as("children that were away").hasSizeLessThan(children / 80);
+            // A child whose thread was descheduled just before it started also counts as
+            // down.
+            assertThat(this.witness.pauses()).as("children with downtime").hasSizeLessThan(children / 80);
         }
     }
 

@@ -24,7 +24,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-/** Hubs that are stopped and started again while their Hazelcast members live on. */
+/**
+ * Tests hubs that are stopped and restarted while their Hazelcast members keep running.
+ */
 class HubRestartTest {
 
     private static final int CHILDREN = 100;
@@ -43,7 +45,7 @@ class HubRestartTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void aMemberComesBackAsAnotherOneAndEachChildRunsOnce(PartitionToleranceStrategy tolerance) throws Exception {
+    void restartedMemberHasNewIdAndEachChildRunsOnce(PartitionToleranceStrategy tolerance) throws Exception {
         try (TestHubs hubs = new TestHubs(tolerance)) {
             TestHubs.TestMember first = hubs.join();
             TestHubs.TestMember second = hubs.join();
@@ -68,7 +70,7 @@ class HubRestartTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void theOnlyMemberStartsAgainWhatRan(PartitionToleranceStrategy tolerance) throws Exception {
+    void singleMemberRestartsItsChildren(PartitionToleranceStrategy tolerance) throws Exception {
         try (TestHubs hubs = new TestHubs(tolerance)) {
             TestHubs.TestMember only = hubs.join();
             await().atMost(SOON).until(() -> only.template.quorum().held());
@@ -87,9 +89,9 @@ class HubRestartTest {
         }
     }
 
-    /** Half of the map lives where nobody runs the hub. */
+    /** Half of the registry map is stored on a node that runs no hub. */
     @Test
-    void noChildIsForgottenWhereANodeRunsNoHub() throws Exception {
+    void noChildIsLostWhenNodeRunsNoHub() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestHubs.TestMember only = hubs.join();
             var bystander = hubs.startHazelcast();
@@ -152,7 +154,7 @@ class HubRestartTest {
     }
 
     @Test
-    void aHubWhoseChildDoesNotEndDoesNotStartAgainUntilItHas() throws Exception {
+    void hubCannotRestartUntilStuckChildHasEnded() throws Exception {
         CountDownLatch mayEnd = new CountDownLatch(1);
         try (TestHubs hubs = new TestHubs()) {
             TestHubs.TestMember only = hubs.join(() -> new Workers().with("stubborn", (child) -> {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What a child keeps when the lease of its member is over already. */
+/** Tests checkpoints that are taken after the member's lease has expired. */
 class LateCheckpointTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -61,7 +61,7 @@ class LateCheckpointTest {
         return state;
     }
 
-    /** Keeps 1 in time and 2 after the end of the lease, and ends. */
+    /** Checkpoint 1 while the lease is valid and 2 after it has expired, then end. */
     private ChildState countToTwo() throws InterruptedException {
         ChildState state = begin(1, new Counting());
         state.checkpoint(1);
@@ -73,7 +73,7 @@ class LateCheckpointTest {
     }
 
     @Test
-    void theChildGoesOnWithItOnTheSameMember() throws Exception {
+    void childResumesFromLateCheckpointOnSameMember() throws Exception {
         countToTwo();
         Counting next = new Counting();
         begin(1, next);
@@ -81,7 +81,7 @@ class LateCheckpointTest {
     }
 
     @Test
-    void whoeverTakesTheChildOverNeverHearsOfIt() throws Exception {
+    void takeoverDoesNotSeeLateCheckpoint() throws Exception {
         countToTwo();
         Counting next = new Counting();
         begin(2, next);
@@ -89,7 +89,7 @@ class LateCheckpointTest {
     }
 
     @Test
-    void nothingCountsThatIsKeptAfterTheEnd() throws Exception {
+    void checkpointAfterIncarnationEndedIsIgnored() throws Exception {
         ChildState ended = countToTwo();
         Counting next = new Counting();
         ChildState running = begin(1, next);
@@ -101,7 +101,7 @@ class LateCheckpointTest {
     }
 
     @Test
-    void aChildWhoseMemberWasLeftAloneGoesOnWithWhatItKeptWhenItWasStopped() throws Exception {
+    void childResumesFromFinalCheckpointAfterQuorumIsRegained() throws Exception {
         BlockingQueue<Integer> begun = new LinkedBlockingQueue<>();
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false), new Singularity(),
                 new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
@@ -161,7 +161,7 @@ class LateCheckpointTest {
 
         @Override
         public void run(ChildContext<Void> child) {
-            // the test does what it would do
+            // The test acts on the child's behalf.
         }
 
         @Override
@@ -187,7 +187,7 @@ class LateCheckpointTest {
 
         @Override
         public void destroy() {
-            // has nothing
+            // Nothing to release.
         }
 
     }

@@ -15,7 +15,7 @@ import io.processhub.Concurrent;
 import io.processhub.MessageReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** A child of tests that writes down which calls reached it, in which order. */
+/** A test child that records the calls it receives, in order. */
 class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<Ledger.Entry>, LedgerApi {
 
     private final Workers workers;
@@ -31,11 +31,11 @@ class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<Ledger.E
         this.book = book;
     }
 
-    /** A call: to whom, by whom, and which of its caller's calls to this child it is. */
+    /** A call, identified by child, caller and sequence number within that pair. */
     record Entry(String key, String caller, long sequence) {
     }
 
-    /** What all children of all members have written down; survives them all. */
+    /** The calls recorded by all children on all members. Outlives the children. */
     static final class Book {
 
         private final Map<String, Queue<Long>> entries = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<Ledger.E
                 .add(entry.sequence());
         }
 
-        /** What a child was told by a caller, in the order in which it heard it. */
+        /** Return the sequence numbers that a child received from a caller, in order. */
         List<Long> of(String key, String caller) {
             Queue<Long> written = this.entries.get(key + "/" + caller);
             return (written == null) ? List.of() : List.copyOf(written);
@@ -109,7 +109,9 @@ class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<Ledger.E
         };
     }
 
-    /** Puts the interrupt back that ends it, as one learns to do. */
+    /**
+     * A variant that restores the interrupt flag when it is stopped, as is conventional.
+     */
     static final class Polite extends Ledger {
 
         private final Workers workers;
@@ -142,7 +144,7 @@ class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<Ledger.E
 
     }
 
-    /** The same, for calls at the same time. */
+    /** A variant that accepts concurrent calls. */
     @Concurrent
     static final class Parallel extends Ledger {
 

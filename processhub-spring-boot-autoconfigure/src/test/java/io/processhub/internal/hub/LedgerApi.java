@@ -6,19 +6,19 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.CallTimeout;
 
-/** What a {@link Ledger} can be called by. */
+/** The client interface of {@link Ledger}. */
 interface LedgerApi {
 
-    /** Writes an entry down; answers its sequence. */
+    /** Record an entry and return its sequence number. */
     long add(Ledger.Entry entry);
 
-    /** Answers the entry a moment after the call has returned. */
+    /** Return the entry asynchronously. */
     CompletableFuture<Ledger.Entry> later(Ledger.Entry entry);
 
-    /** Changes the list that it is given; answers how long it is then. */
+    /** Append to the given list and return its new size. */
     int lengthen(List<String> lines);
 
-    /** Answers how many such calls were under way at a time at most. */
+    /** Return the highest number of concurrent calls to this method so far. */
     @CallTimeout("20s")
     CompletableFuture<Integer> crowd() throws InterruptedException;
 

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Hubs on real Hazelcast members in one JVM. */
+/** Tests hubs on real Hazelcast members in one JVM. */
 class LocalHubTest {
 
     private static List<ChildSpec> idle(int count) {
@@ -81,7 +81,7 @@ class LocalHubTest {
     }
 
     @Test
-    void aJoinMovesAboutAQuarterAndOnlyToTheNewcomer() throws Exception {
+    void joinMovesAboutAQuarterAndOnlyToNewMember() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
             hubs.join();
@@ -103,7 +103,7 @@ class LocalHubTest {
     }
 
     @Test
-    void aNewcomerKnowsAllChildrenAsSoonAsItHasStarted() throws Exception {
+    void newMemberKnowsAllChildrenAsSoonAsItHasStarted() throws Exception {
         try (TestHubs hubs = new TestHubs(new PubSub(Duration.ofHours(1)))) {
             get(hubs.join().template.startAll(idle(1000))).orThrow();
             for (int i = 0; i < 4; i++) {
@@ -179,7 +179,7 @@ class LocalHubTest {
     }
 
     @Test
-    void theSameIdsStartedFromThreeMembersAtOnceRunOnceAndTheLosersLearnTheHolder() throws Exception {
+    void concurrentStartsOfSameIdsRunOnceAndLosersLearnTheHolder() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             for (int i = 0; i < 3; i++) {
                 hubs.join();
@@ -206,7 +206,7 @@ class LocalHubTest {
     }
 
     @Test
-    void afterARestartStormTheRegistrySaysWhatRunsAndTheExhaustedAreParkedWithTheirError() throws Exception {
+    void registryIsAccurateAfterRestartStormAndExhaustedChildrenAreParked() throws Exception {
         RestartPolicy policy = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 3, Duration.ofSeconds(60),
                 new RestartPolicy.Backoff(Duration.ofMillis(5), 2, Duration.ofMillis(20), 0.2));
         try (TestHubs hubs = new TestHubs(policy)) {
@@ -285,7 +285,7 @@ class LocalHubTest {
             CompletableFuture<StopResult> stop = member.template.stop("deaf");
             await().until(() -> member.events.stream()
                 .anyMatch((event) -> event instanceof ProcessHubEvent.ChildStuck stuck
-                        && stuck.stack().contains("LocalHubTest")));
+                        && stuck.stack().contains(LocalHubTest.class.getName())));
             assertThat(stop).isNotDone();
             get(member.template.stop("other")).orThrow();
             release.complete(null);
@@ -297,7 +297,7 @@ class LocalHubTest {
     }
 
     @Test
-    void badCallsAreRefusedAndNothingIsHalfDone() throws Exception {
+    void invalidRequestsAreRejectedWithoutPartialEffects() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             assertThatIllegalArgumentException().isThrownBy(() -> member.template.startAll(List.of()))
@@ -327,7 +327,7 @@ class LocalHubTest {
         }
     }
 
-    /** How long that takes is measured by benchmarks/run growth. */
+    /** The duration is measured separately by {@code benchmarks/run growth}. */
     @Test
     void manyThousandChildrenStartInOneCallAndEveryMemberKnowsWhereTheyRun() throws Exception {
         int children = LongRun.size(3000, 100_000);

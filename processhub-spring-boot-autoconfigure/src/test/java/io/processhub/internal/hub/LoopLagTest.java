@@ -24,7 +24,7 @@ class LoopLagTest {
     }
 
     @Test
-    void theLongestRoundCountsAndNotTheLast() {
+    void reportsLongestIterationRatherThanLast() {
         assertThat(longest(1)).isZero();
         round(1, 4);
         round(5, 6);
@@ -32,7 +32,7 @@ class LoopLagTest {
     }
 
     @Test
-    void aRoundThatGoesOnCountsAlready() {
+    void iterationInProgressIsIncluded() {
         this.lag.begin(seconds(1));
         assertThat(longest(9)).isEqualTo(Duration.ofSeconds(8));
         this.lag.end(seconds(10));
@@ -40,7 +40,7 @@ class LoopLagTest {
     }
 
     @Test
-    void aLongRoundIsRememberedForHalfAMinuteAtLeastAndAMinuteAtMost() {
+    void longIterationIsReportedForThirtyToSixtySeconds() {
         round(25, 29);
         assertThat(longest(31)).isEqualTo(Duration.ofSeconds(4));
         round(40, 41);

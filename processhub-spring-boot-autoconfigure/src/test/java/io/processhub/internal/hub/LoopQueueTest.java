@@ -16,7 +16,7 @@ class LoopQueueTest {
     private final LoopQueue mailbox = new LoopQueue();
 
     @Test
-    void nothingComesOfAnEmptyOne() throws Exception {
+    void emptyQueueReturnsNothing() throws Exception {
         assertThat(this.mailbox.take(0)).isEmpty();
         assertThat(this.mailbox.take(1_000)).isEmpty();
     }
@@ -30,7 +30,7 @@ class LoopQueueTest {
     }
 
     @Test
-    void votesThatGoOnForEverDoNotHoldUpOthers() throws Exception {
+    void continuousVotesDoNotStarveOtherInputs() throws Exception {
         List.of(vote(1), row(1)).forEach(this.mailbox::post);
         assertThat(this.mailbox.take(0)).containsExactly(vote(1));
         this.mailbox.post(vote(2));

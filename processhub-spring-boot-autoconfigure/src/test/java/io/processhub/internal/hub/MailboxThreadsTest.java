@@ -29,7 +29,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Threads that carry out calls, and end where nobody expects it. */
+/** Tests mailbox threads that terminate unexpectedly. */
 class MailboxThreadsTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -62,7 +62,7 @@ class MailboxThreadsTest {
     }
 
     @Test
-    void aThreadThatEndsBeforeItsCallDoesNotKeepTheOthersFromBeingCarriedOut() {
+    void laterCallsAreExecutedAfterMailboxThreadDies() {
         AtomicBoolean scarce = new AtomicBoolean(true);
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 Thread.ofVirtual().factory(), () -> true, () -> {

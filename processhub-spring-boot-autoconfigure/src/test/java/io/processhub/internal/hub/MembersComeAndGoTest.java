@@ -24,8 +24,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Six members become up to twelve, and fewer again, under each partition-tolerance
- * strategy. On Hazelcast's simulated network, which is quick to make so many.
+ * Tests a cluster that grows from six to as many as twelve members and shrinks again,
+ * under several partition tolerance strategies. Uses Hazelcast's simulated network, which
+ * starts that many members quickly.
  */
 @Tag("long")
 class MembersComeAndGoTest {
@@ -42,7 +43,7 @@ class MembersComeAndGoTest {
     }
 
     @Test
-    void underDivergenceSixBecomeTwelveAndSixAgainAndNoneIsEverPartitioned() throws Exception {
+    void underDivergenceScalingToTwelveAndBackNeverReportsPartition() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             join(hubs, 6);
             start(hubs);
@@ -62,7 +63,7 @@ class MembersComeAndGoTest {
     }
 
     @Test
-    void aStaticQuorumOfSevenIsThereWithEightAndSevenMembersAndNotWithSix() throws Exception {
+    void staticQuorumOfSevenHoldsWithSevenMembersButNotSix() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(7, true))) {
             join(hubs, 6);
             awaitPartitioned(hubs);
@@ -78,7 +79,7 @@ class MembersComeAndGoTest {
     }
 
     @Test
-    void aDynamicQuorumOfEightyPercentBearsTheLossOfTwoOfTenMembersAndNotOfThree() throws Exception {
+    void dynamicQuorumOfEightyPercentToleratesLosingTwoOfTenButNotThree() throws Exception {
         try (TestHubs hubs = new TestHubs(new DynamicQuorum(80, Duration.ofHours(1)))) {
             join(hubs, 6);
             awaitQuorum(hubs);
@@ -93,7 +94,7 @@ class MembersComeAndGoTest {
     }
 
     @Test
-    void aMajorityOfTenMembersIsThereUntilSixAreLeft() throws Exception {
+    void majorityOfTenHoldsWithSixMembersButNotFive() throws Exception {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             join(hubs, 6);
             awaitVoters(hubs, 4);
@@ -124,7 +125,7 @@ class MembersComeAndGoTest {
         hubs.awaitRunning(CHILDREN, SOON);
     }
 
-    /** Some are gone without a word, and the others run all children. */
+    /** Kill some members and wait until the others run all children. */
     private static void lose(TestHubs hubs, int count) {
         for (int i = 0; i < count; i++) {
             hubs.kill(hubs.members().getLast());
@@ -137,7 +138,7 @@ class MembersComeAndGoTest {
         await().atMost(SOON).until(() -> hubs.members().stream().allMatch((member) -> member.hub.quorum().held()));
     }
 
-    /** Waits until everyone knows that so many have to be together. */
+    /** Wait until every member requires the given quorum size and has quorum. */
     private static void awaitVoters(TestHubs hubs, int required) {
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(hubs.members()).extracting((member) -> member.hub.quorum().required())

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What both copies of a child learned during a split is known when it has healed. */
+/** Tests that the states of both instances of a child are merged after a partition. */
 class MergedStateTest {
 
     private static final int CHILDREN = 20;
@@ -41,11 +41,11 @@ class MergedStateTest {
         this.factory.terminateAll();
     }
 
-    /** What a child knows. */
+    /** The child's state. */
     record Knowledge(Set<String> facts) {
     }
 
-    /** What a child can be called by. */
+    /** The child's client interface. */
     interface ScholarApi {
 
         Set<String> learn(String fact);
@@ -54,7 +54,7 @@ class MergedStateTest {
 
     }
 
-    /** A child that learns facts, and keeps them all when it meets its copy. */
+    /** A child that collects facts and merges two states by taking their union. */
     static final class Scholar implements ChildProcess<@Nullable Object>, Handover<Knowledge>, ScholarApi {
 
         private final Workers workers;
@@ -122,8 +122,8 @@ class MergedStateTest {
     }
 
     @Test
-    void whatBothCopiesLearnedIsKnownAfterHealing() throws Exception {
-        // nothing moves when the members meet again
+    void statesOfBothInstancesAreMergedAfterHealing() throws Exception {
+        // With this strategy, no child migrates when the partition heals.
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer())) {
             TestMember left = join(hubs);
             TestMember right = join(hubs);

@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /**
- * Messages of several kinds, from one member to children on both: a child gets the same,
- * however near its caller is.
+ * Tests that a child receives the same polymorphic messages from local and remote
+ * callers.
  */
 class MessageKindsTest {
 
@@ -48,7 +48,7 @@ class MessageKindsTest {
     record Sell(int pieces) implements Order {
     }
 
-    /** Jackson asks for its length, too. */
+    /** Jackson also calls {@code getLength()}, which can throw. */
     record Span(@Nullable Integer from, int to) {
 
         public int getLength() {
@@ -130,7 +130,7 @@ class MessageKindsTest {
     }
 
     @Test
-    void recordsOfASealedInterfaceArriveAsWhatTheyAre() throws Exception {
+    void sealedRecordsKeepTheirTypeInCalls() throws Exception {
         for (String id : IDS) {
             assertThat(hub().ask(id, new Buy(3), Order.class).get(30, TimeUnit.SECONDS)).isEqualTo(new Sell(3));
             ClerkApi clerk = hub().client(ClerkApi.class, id);
@@ -140,7 +140,7 @@ class MessageKindsTest {
     }
 
     @Test
-    void soAreTheyKeptInAState() throws Exception {
+    void sealedRecordsKeepTheirTypeInState() throws Exception {
         Type orders = ResolvableType.forClassWithGenerics(List.class, Order.class).getType();
         JsonStateSerializer serializer = new JsonStateSerializer();
         List<Order> state = List.of(new Buy(1), new Sell(2));
@@ -148,14 +148,14 @@ class MessageKindsTest {
     }
 
     @Test
-    void whatIsDeclaredAsAnythingIsTheSameFromNearAndFar() {
+    void objectParameterIsSameForLocalAndRemoteCalls() {
         assertThat(IDS).extracting((id) -> hub().client(ClerkApi.class, id).classOf(new Buy(1)))
             .containsOnly("LinkedHashMap");
         assertThat(IDS).extracting((id) -> hub().client(ClerkApi.class, id).classOf(1L)).containsOnly("Integer");
     }
 
     @Test
-    void anArgumentThatCannotBeWrittenDoesNotHoldUpTheNextOne() {
+    void unserializableArgumentDoesNotBlockNextCall() {
         for (String id : IDS) {
             ClerkApi clerk = hub().client(ClerkApi.class, id);
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> clerk.to(new Span(null, 5)))

@@ -23,7 +23,7 @@ class MinMembersBarrierTest {
     private final AtomicInteger tellings = new AtomicInteger();
 
     @Test
-    void aMemberThatNeedsNobodyDoesNotWait(CapturedOutput output) {
+    void doesNotWaitWhenOneMemberIsEnough(CapturedOutput output) {
         MinMembersBarrier gathering = gathering(1, LONG);
         gathering.start();
         assertThat(gathering.isRunning()).isTrue();
@@ -34,12 +34,12 @@ class MinMembersBarrierTest {
     }
 
     @Test
-    void itWaitsUntilEnoughAreTogether(CapturedOutput output) {
+    void waitsUntilEnoughMembersHaveJoined(CapturedOutput output) {
         Thread starting = Thread.ofVirtual().start(gathering(3, LONG)::start);
         await().atMost(LONG)
             .until(() -> output.getOut().contains("Waiting for 3 members before starting children (1 connected"));
         this.members.set(2);
-        await().atMost(LONG).untilAsserted(() -> assertThat(this.tellings).as("alive").hasValue(1));
+        await().atMost(LONG).untilAsserted(() -> assertThat(this.tellings).as("liveness notifications").hasValue(1));
         assertThat(starting.isAlive()).isTrue();
         this.members.set(3);
         await().atMost(LONG).until(() -> !starting.isAlive());
@@ -47,21 +47,21 @@ class MinMembersBarrierTest {
     }
 
     @Test
-    void itWaitsNoLongerThanItMay(CapturedOutput output) {
+    void stopsWaitingAfterTimeout(CapturedOutput output) {
         gathering(2, Duration.ofMillis(50)).start();
         assertThat(output)
             .contains("Only 1 of 2 members are connected after PT0.05S. Starting children without the others");
     }
 
     @Test
-    void whoeverInterruptsItEndsTheStart() {
+    void interruptAbortsStartup() {
         Thread.currentThread().interrupt();
         assertThatIllegalStateException().isThrownBy(gathering(2, LONG)::start);
         assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
-    void itComesBeforeTheHub() {
+    void startsBeforeHub() {
         assertThat(gathering(1, LONG).getPhase()).isLessThan(HubLifecycle.PHASE);
     }
 

@@ -13,7 +13,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** A class of somebody else's, of which Jackson can write nothing by itself. */
+/** Stands for a third-party class that Jackson cannot serialize without a module. */
 public final class Money {
 
     private final BigDecimal amount;
@@ -37,7 +37,7 @@ public final class Money {
         return this.amount.toPlainString();
     }
 
-    /** How an application says that it travels as text. */
+    /** Application configuration that serializes {@link Money} as a string. */
     @Configuration(proxyBeanMethods = false)
     public static class Json {
 

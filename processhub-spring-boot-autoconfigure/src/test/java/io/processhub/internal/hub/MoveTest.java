@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Children that are moved by hand, and members that are drained by hand. */
+/** Tests manual moves and drains. */
 class MoveTest {
 
     private static final int CHILDREN = 12;
@@ -84,7 +84,7 @@ class MoveTest {
         assertThat(this.hubs.awaitRunning(CHILDREN)).hasSize(CHILDREN);
         assertThat(counted).isEqualTo(9);
         MemberId here = holder(members.getFirst(), "t0");
-        // long enough for all members to compare everything twice
+        // Wait long enough for two full synchronizations between all members.
         await().during(SYNC_INTERVAL.multipliedBy(2).plusSeconds(1))
             .atMost(Duration.ofSeconds(60))
             .until(() -> holder(members.getFirst(), "t0").equals(here));
@@ -94,7 +94,7 @@ class MoveTest {
     }
 
     @Test
-    void aMoveThatCannotBeSaysWhy() throws Exception {
+    void impossibleMoveFailsWithReason() throws Exception {
         List<TestMember> members = three();
         TestMember first = members.getFirst();
         MemberId holder = holder(first, "t0");
@@ -108,7 +108,7 @@ class MoveTest {
     }
 
     @Test
-    void aDrainedMemberHandsAllItsChildrenOverWithTheirStatesAndTakesNoneAnyMore() throws Exception {
+    void drainedMemberHandsOverAllChildrenWithStateAndAcceptsNoMore() throws Exception {
         List<TestMember> members = three();
         TestMember first = members.getFirst();
         for (int i = 0; i < CHILDREN; i++) {

@@ -21,9 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What {@link HeldUpMemberTest} brings about on purpose, left to chance in a real JVM: it
- * is stopped for longer than its lease, takes breath, and is stopped again, while its
- * children are called.
+ * Tests the scenario of {@link HeldUpMemberTest} with a real JVM and uncontrolled timing.
+ * The JVM is suspended for longer than its lease, briefly resumed and suspended again
+ * while its children receive calls.
  */
 @Tag("long")
 class PausedJvmTest {
@@ -39,7 +39,7 @@ class PausedJvmTest {
     private final Customers customers = new Customers();
 
     @Test
-    void allChildrenAnswerAgainEachTime(@TempDir Path directory) throws Exception {
+    void allChildrenRespondAfterEachDoublePause(@TempDir Path directory) throws Exception {
         int port = FreePorts.first(RestlessHubs.PORTS);
         try (RestlessHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
             ProcessHubTemplate caller = hubs.join().template;
@@ -81,7 +81,10 @@ class PausedJvmTest {
         return new RestlessHubs(new Singularity(), new MajorityQuorum(3, true), port);
     }
 
-    /** The third member. It ends with the JVM of the test, which holds its input open. */
+    /**
+     * The third member. It exits with the test's JVM, which holds its standard input
+     * open.
+     */
     static final class Paused {
 
         public static void main(String[] args) throws Exception {

@@ -13,7 +13,7 @@ class PendingFuturesTest {
     private final PendingFutures<String> answers = new PendingFutures<>(Runnable::run);
 
     @Test
-    void whoeverAsksIsAnsweredOnce() {
+    void futureIsCompletedOnlyOnce() {
         PendingFutures.Call<String> call = this.answers.begin();
         this.answers.complete(call.number(), "yes");
         this.answers.complete(call.number(), "no");
@@ -22,7 +22,7 @@ class PendingFuturesTest {
     }
 
     @Test
-    void nobodyWaitsForeverWhetherItAskedBeforeTheEndOrAfterIt() {
+    void failAllFailsPendingAndLaterFutures() {
         CompletableFuture<String> before = this.answers.begin().future();
         this.answers.failAll(this.gone);
         assertThat(before).isCompletedExceptionally();

@@ -24,13 +24,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** What a plan says of 1,000 children on real members is what then happens to them. */
+/** Tests that a plan predicts what happens to 1,000 children on real members. */
 class PlanTest {
 
     private static final int CHILDREN = 1000;
 
     @Test
-    void aPlanTellsExactlyWhatAJoinADrainAndACrashMove() throws Exception {
+    void planPredictsMovesOfJoinDrainAndCrash() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
@@ -77,7 +77,7 @@ class PlanTest {
     }
 
     @Test
-    void aPlanTellsExactlyWhatAnotherWeightMoves() throws Exception {
+    void planPredictsMovesOfWeightChange() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
@@ -98,7 +98,7 @@ class PlanTest {
     }
 
     @Test
-    void aPlanKnowsWhoHoldsWhatAsTheHubDoes() throws Exception {
+    void planTakesCurrentHoldersIntoAccount() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer())) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
@@ -106,7 +106,7 @@ class PlanTest {
             hubs.awaitRunning(CHILDREN);
             int held = second.workers.running().size();
 
-            assertThat(first.template.plan(Change.join("127.0.0.1:1")).moves()).as("what is held stays").isEmpty();
+            assertThat(first.template.plan(Change.join("127.0.0.1:1")).moves()).as("running children stay on their members").isEmpty();
             assertThat(first.template.plan(Change.leave(second.id())).moves()).hasSize(held)
                 .hasSizeGreaterThan(50)
                 .allSatisfy((move) -> assertThat(move)
@@ -115,7 +115,7 @@ class PlanTest {
     }
 
     @Test
-    void aPlanKnowsThatWhoIsCordonedKeepsItsChildrenAndTakesNoOthers() throws Exception {
+    void planLeavesChildrenOnCordonedMemberAndAssignsItNoMore() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
             TestMember cordoned = hubs.join();
@@ -131,7 +131,7 @@ class PlanTest {
     }
 
     @Test
-    void nothingMovesToNobody() throws Exception {
+    void planHasNoTargetWhenLastMemberLeaves() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember alone = hubs.join();
             alone.template.start(ChildSpec.of("only", "idle", null)).get(60, TimeUnit.SECONDS).orThrow();
@@ -143,7 +143,7 @@ class PlanTest {
     }
 
     @Test
-    void aChangeThatDoesNotFitIsRefused() throws Exception {
+    void invalidChangeIsRejected() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember alone = hubs.join();
             assertThatIllegalArgumentException()
@@ -161,7 +161,7 @@ class PlanTest {
         return IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
     }
 
-    /** Waits until so many have moved, and all run again. */
+    /** Wait until the given number of children have moved and all are running again. */
     private static Map<ChildKey, MemberId> awaitChange(TestHubs hubs, Map<ChildKey, MemberId> before, int moves) {
         await().atMost(Duration.ofSeconds(40))
             .until(() -> moved(before, hubs.running()).size() >= moves && hubs.running().size() == CHILDREN);
@@ -180,7 +180,7 @@ class PlanTest {
         return targets;
     }
 
-    /** A member that is only planned has no boot id yet. */
+    /** Return the targets as addresses, because a planned member has no boot ID yet. */
     private static Map<ChildKey, String> names(Plan plan) {
         return names(targets(plan));
     }

@@ -7,7 +7,7 @@ import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import org.jspecify.annotations.Nullable;
 
-/** A child of tests that counts by itself, and tells a witness of each number. */
+/** A test child that counts periodically and reports to a {@link PulseWitness}. */
 final class Pulse implements ChildProcess<@Nullable Object>, Handover<Pulse.Count> {
 
     private final Workers workers;
@@ -24,7 +24,6 @@ final class Pulse implements ChildProcess<@Nullable Object>, Handover<Pulse.Coun
         this.interval = interval;
     }
 
-    /** How far it has counted. */
     record Count(long value) {
     }
 

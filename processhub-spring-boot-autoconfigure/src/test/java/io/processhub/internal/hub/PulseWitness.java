@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import io.processhub.ChildKey;
 
 /**
- * Hears every number that every {@link Pulse} counts, and notes what should not be: a
- * number that is missing or comes twice, an epoch that is past, two that run at once.
+ * Receives every number that a {@link Pulse} counts and records violations: a missing or
+ * duplicate number, a stale epoch, or two instances running at once.
  */
 final class PulseWitness {
 
@@ -50,17 +50,16 @@ final class PulseWitness {
         }
     }
 
-    /** How many children were heard, whose count is at least so much. */
+    /** Return the number of children that have reached the given count. */
     long heard(long least) {
         return this.last.values().stream().filter((beat) -> beat.count() >= least).count();
     }
 
-    /** What should not be. */
     List<String> faults() {
         return List.copyOf(this.faults);
     }
 
-    /** Times during which a child ran nowhere, in order of length. */
+    /** Return the periods in which a child ran on no member, in nanoseconds, sorted. */
     List<Long> pauses() {
         return this.pauses.stream().sorted().toList();
     }

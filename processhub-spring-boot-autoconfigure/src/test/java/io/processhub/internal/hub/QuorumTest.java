@@ -20,13 +20,15 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Hubs on real Hazelcast members that need a quorum, or lose their Hazelcast member. */
+/**
+ * Tests hubs on real Hazelcast members that need a quorum or lose their Hazelcast member.
+ */
 class QuorumTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void theRegistryMapAsksForAsManyMembersAsTheElectorateDoes() throws Exception {
+    void registryMapRequiresSameQuorumAsVoterSet() throws Exception {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             TestMember first = hubs.join();
             awaitGuards(hubs, 1);
@@ -51,7 +53,7 @@ class QuorumTest {
     }
 
     @Test
-    void aMemberLeftAloneIsRefusedByTheMapToo() throws Exception {
+    void registryMapAlsoRejectsMemberWithoutQuorum() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
@@ -69,7 +71,7 @@ class QuorumTest {
                 .untilAsserted(
                         () -> assertThat(first.events).hasAtLeastOneElementOfType(ProcessHubEvent.QuorumLost.class));
             assertThat(first.template.isPartitioned()).isTrue();
-            assertThat(first.template.find("x")).as("what was known before").isPresent();
+            assertThat(first.template.find("x")).as("the last known record").isPresent();
             hubs.join();
             hubs.awaitRunning(1);
             await().atMost(SOON)
@@ -80,10 +82,11 @@ class QuorumTest {
     }
 
     /**
-     * Hazelcast's judgement is behind that of the hub: it refuses what the hub may write.
+     * Hazelcast's split-brain protection lags behind the hub and rejects writes that the
+     * hub considers allowed.
      */
     @Test
-    void childrenThatTheMapRefusesForAWhileAreNeitherLostNorFailed() throws Exception {
+    void temporaryRejectionByMapNeitherLosesNorFailsChildren() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(1, false))) {
             TestMember member = hubs.join();
             await().atMost(SOON).until(() -> member.hub.quorum().held());
@@ -114,12 +117,12 @@ class QuorumTest {
     }
 
     @Test
-    void aMemberWhoseMemoryHasRunOutStopsItsChildrenAndSaysWhy() throws Exception {
+    void outOfMemoryStopsChildrenAndReportsReason() throws Exception {
         try (TestHubs hubs = new TestHubs(new Divergence())) {
             TestMember member = hubs.join();
             start(member, "x");
             hubs.awaitRunning(1);
-            // what Hazelcast does in a thread of its own that runs out of memory
+            // Hazelcast makes this call when one of its threads runs out of memory.
             OutOfMemoryErrorDispatcher.onOutOfMemory(new OutOfMemoryError("GC overhead limit exceeded"));
             await().atMost(SOON).until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
             assertThat(member.hub.endedBecause()).hasValueSatisfying((why) -> assertThat(why).contains("memory"));
@@ -127,7 +130,7 @@ class QuorumTest {
     }
 
     @Test
-    void aMemberWhoseHazelcastIsTerminatedStopsItsChildrenAndSaysWhy() throws Exception {
+    void hazelcastTerminationStopsChildrenAndReportsReason() throws Exception {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             TestMember member = hubs.join();
             await().atMost(SOON).until(() -> member.hub.quorum().held());
@@ -140,7 +143,10 @@ class QuorumTest {
         }
     }
 
-    /** A start is refused, by its answer or at once, while voters are on their way in. */
+    /**
+     * Start a child with retries. While voters are being added, a start can fail with an
+     * error result or an exception.
+     */
     private static void start(TestMember member, String id) {
         await().atMost(SOON).ignoreException(NoQuorumException.class).until(() -> {
             StartResult result = member.template.start(ChildSpec.of(id, "idle", null)).get(20, TimeUnit.SECONDS);

@@ -28,8 +28,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Real members that are killed, come back, join and leave, while every replica records
- * when it is active. {@code -Dprocesshub.seed=42} chooses what happens.
+ * Kills, adds and drains real members while every replica records when it is active. Use
+ * {@code -Dprocesshub.seed=42} to select the sequence of events.
  */
 class ReplicaChurnTest {
 
@@ -47,16 +47,19 @@ class ReplicaChurnTest {
 
     @ParameterizedTest
     @MethodSource
-    void neverAreTwoActiveAndOneIsWhenAllIsQuiet(Factor factor, int children, PartitionToleranceStrategy tolerance)
+    void atMostOneReplicaIsActiveAndExactlyOneOnceSettled(Factor factor, int children, PartitionToleranceStrategy tolerance)
             throws Exception {
         play(factor, children, tolerance, LENGTH);
     }
 
-    /** Many short lives: voters know least of each other while their cluster is young. */
+    /**
+     * Runs many short-lived clusters, because voters know least about each other shortly
+     * after startup.
+     */
     @Tag("long")
     @ParameterizedTest
     @MethodSource("lives")
-    void aYoungClusterNeverStandsStill(int life) throws Exception {
+    void newClusterNeverStalls(int life) throws Exception {
         this.random.setSeed(this.random.nextLong() + life);
         play(new Factor(2), 1000, new MajorityQuorum(MOST, true), Duration.ofSeconds(15));
     }
@@ -83,7 +86,7 @@ class ReplicaChurnTest {
         }
     }
 
-    static Stream<Arguments> neverAreTwoActiveAndOneIsWhenAllIsQuiet() {
+    static Stream<Arguments> atMostOneReplicaIsActiveAndExactlyOneOnceSettled() {
         return Stream
             .of(arguments(new Factor(2), MANY, new Divergence()),
                     arguments(new Factor(2), MANY, new MajorityQuorum(MOST, true)),
@@ -97,7 +100,7 @@ class ReplicaChurnTest {
         while (System.nanoTime() < end) {
             long changes = hubs.record().changes() + this.random.nextInt(100);
             act(hubs);
-            // the next one comes while this one is not settled
+            // Trigger the next event before this one has settled.
             long patience = System.nanoTime() + Duration.ofSeconds(1).toNanos();
             await().pollInterval(Duration.ofMillis(10))
                 .until(() -> hubs.record().changes() >= changes || System.nanoTime() > patience);

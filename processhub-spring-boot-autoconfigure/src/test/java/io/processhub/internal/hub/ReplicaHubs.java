@@ -26,7 +26,7 @@ import io.processhub.internal.hub.TestHubs.TestMember;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members whose children have replicas, all of which stand in one record. */
+/** A test cluster whose replicas all report to one {@link RoleRecord}. */
 final class ReplicaHubs implements AutoCloseable {
 
     private final RedundancyStrategy redundancy;
@@ -70,7 +70,10 @@ final class ReplicaHubs implements AutoCloseable {
         this.hubs.leave(member);
     }
 
-    /** Waits until the registry map has its backups again: a kill loses no rows then. */
+    /**
+     * Wait until the registry map's backups are complete, so that a kill loses no
+     * records.
+     */
     void awaitBackups() {
         this.hubs.awaitMembers(members().size());
         this.hubs.awaitBackups();
@@ -92,8 +95,8 @@ final class ReplicaHubs implements AutoCloseable {
     }
 
     /**
-     * Waits until every replica runs on an owner, under its claim, and all views say the
-     * same.
+     * Wait until every replica runs on an owner with the expected claim, and all views
+     * agree.
      */
     void awaitOnOwners(int children) {
         await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {

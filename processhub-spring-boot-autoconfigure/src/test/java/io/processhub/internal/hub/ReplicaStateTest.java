@@ -31,8 +31,9 @@ import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Children with a replica on each of three real members, of which the active one counts.
- * Its member leaves, and one that stood by counts on: without a loss, without a repeat.
+ * Tests children with a replica on each of three real members. Only the active replica
+ * counts. When its member leaves, a standby continues without skipping or repeating a
+ * number.
  */
 class ReplicaStateTest {
 
@@ -42,7 +43,7 @@ class ReplicaStateTest {
 
     @ParameterizedTest
     @MethodSource
-    void replicasThatBecomeActiveCountOnWhenTheActiveOnesAreDrained(MigrationStrategy migration, boolean keeps)
+    void promotedReplicasContinueCountingAfterDrain(MigrationStrategy migration, boolean keeps)
             throws Exception {
         Replication standby = new Replication(new Factor(3), Model.ACTIVE_PASSIVE, Signal.NONE);
         StandbyPulse.Ward ward = new StandbyPulse.Ward(Duration.ofMillis(100), keeps);
@@ -61,14 +62,14 @@ class ReplicaStateTest {
                     .satisfies((active) -> assertThat(active.member()).isNotEqualTo(claim.member())));
             });
             assertThat(ward.witness().faults()).isEmpty();
-            // whoever became active stood by before
+            // Every new active replica was promoted from a standby, not restarted.
             assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.workers.built()).isEqualTo(CHILDREN));
         }
     }
 
-    static Stream<Arguments> replicasThatBecomeActiveCountOnWhenTheActiveOnesAreDrained() {
+    static Stream<Arguments> promotedReplicasContinueCountingAfterDrain() {
         return Stream.of(arguments(named("handed over", new HotSwap(true)), false),
-                arguments(named("kept as checkpoints", new ColdSwap()), true));
+                arguments(named("checkpointed", new ColdSwap()), true));
     }
 
     private static void start(TestHubs hubs, StandbyPulse.Ward ward) throws Exception {
@@ -86,7 +87,7 @@ class ReplicaStateTest {
         awaitAllCountOn(ward);
     }
 
-    /** Waits until every child has counted on, by several numbers. */
+    /** Wait until every child's count has advanced by several numbers. */
     private static void awaitAllCountOn(StandbyPulse.Ward ward) {
         Map<ChildKey, Long> before = Map.copyOf(ward.counts());
         await().atMost(LONG)
@@ -94,7 +95,7 @@ class ReplicaStateTest {
                 .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
     }
 
-    /** Who is active, as a member sees it. */
+    /** Return the active claims in the given member's view. */
     private static Map<ChildKey, Claim> active(TestMember member) {
         Map<ChildKey, Claim> active = new HashMap<>();
         member.template.children().forEach((row) -> row.active().ifPresent((claim) -> active.put(row.key(), claim)));

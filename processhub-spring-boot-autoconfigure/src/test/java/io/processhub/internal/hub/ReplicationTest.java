@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Replicas of 1,000 children on six real members. */
+/** Tests the replicas of many children on up to six real members. */
 class ReplicationTest {
 
     private static final int CHILDREN = LongRun.size(200, 1000);
@@ -43,7 +43,7 @@ class ReplicationTest {
     }
 
     @Test
-    void withOneReplicaOnEachMemberAllAreActiveAndToldSo() throws Exception {
+    void activeActiveReplicasOnAllMembersAreNotifiedOfActiveRole() throws Exception {
         Replication all = new Replication(Factor.CLUSTER_SIZE, Model.ACTIVE_ACTIVE, Signal.ALL);
         try (ReplicaHubs hubs = new ReplicaHubs(all, new Divergence())) {
             hubs.join(6);
@@ -66,9 +66,9 @@ class ReplicationTest {
         }
     }
 
-    /** The record counts as active who was told so. */
+    /** The recorder treats a replica as active only after its role callback. */
     @Test
-    void childrenAreToldWhatTheSignalSays() throws Exception {
+    void replicasAreNotNotifiedWhenSignalIsNone() throws Exception {
         try (ReplicaHubs hubs = standby(2, Signal.NONE)) {
             hubs.join(2);
             hubs.start(CHILDREN);

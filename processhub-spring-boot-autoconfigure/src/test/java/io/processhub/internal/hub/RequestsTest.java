@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What becomes of a start of two children, of which one fails and the other goes. */
+/** Tests the rollback of a batch in which one child fails and the other starts. */
 class RequestsTest {
 
     private static final ChildKey GOOD = ChildKey.of("good");
@@ -81,7 +81,7 @@ class RequestsTest {
     }
 
     @Test
-    void itIsRolledBackWhenTheOtherOneHasEndedOrIsGoneByItself() {
+    void rollbackSucceedsWhenStartedChildIsAlreadyRemoved() {
         CompletableFuture<StartResult> answer = start();
         oneIsStarted();
         assertThat(answer).isNotDone();
@@ -91,7 +91,7 @@ class RequestsTest {
     }
 
     @Test
-    void oneThatDoesNotEndIsAnErrorToo() {
+    void rollbackFailsWhenStopTimesOut() {
         CompletableFuture<StartResult> answer = start();
         oneIsStarted();
         ChildError late = new ChildError.TimedOut(GOOD, SELF.value());
@@ -101,7 +101,7 @@ class RequestsTest {
     }
 
     @Test
-    void soIsOneThatMayNotBeStoppedAnyMore() {
+    void rollbackFailsWhenHubNoLongerAcceptsStops() {
         CompletableFuture<StartResult> answer = start();
         this.gate.close();
         oneIsStarted();

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Children that somebody starts anew, from whatever member. */
+/** Tests manual restarts, requested from any member. */
 class RestartByHandTest {
 
     private static final RestartPolicy TWICE = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 2, Duration.ofMinutes(1),
@@ -28,7 +28,7 @@ class RestartByHandTest {
     private final AtomicBoolean broken = new AtomicBoolean(true);
 
     @Test
-    void aParkedChildGetsAnotherTryWithItsFailuresForgotten() throws Exception {
+    void restartOfParkedChildResetsItsFailureCount() throws Exception {
         try (TestHubs hubs = new TestHubs(TWICE)) {
             TestMember one = hubs.join(this::workers);
             TestMember other = hubs.join(this::workers);
@@ -70,7 +70,7 @@ class RestartByHandTest {
     }
 
     @Test
-    void aChildThatIsNotThereIsRefused() throws Exception {
+    void restartOfUnknownChildIsRejected() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             assertThatIllegalArgumentException().isThrownBy(() -> member.template.restart("c"))

@@ -47,8 +47,8 @@ import io.processhub.synchronization.PubSub;
 import io.processhub.test.FreePorts;
 
 /**
- * Members of one hub in this JVM that can be held up, killed, told to leave, and joined
- * by others, while their children count.
+ * A test cluster in this JVM whose members can be paused, killed, drained and added while
+ * {@link Counter} children run on them.
  */
 final class RestlessHubs implements AutoCloseable {
 
@@ -74,7 +74,7 @@ final class RestlessHubs implements AutoCloseable {
         this(redundancy, tolerance, FreePorts.first(PORTS));
     }
 
-    /** Those of another JVM that names the same first port are in the same cluster. */
+    /** Create members that share a cluster with any JVM that uses the same first port. */
     RestlessHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance, int port) {
         this.arbiter = Databases.arbiters(HUB);
         // Members are killed every few seconds, which the quarantine would blame on
@@ -85,7 +85,7 @@ final class RestlessHubs implements AutoCloseable {
         this.hazelcast = HazelcastSettings.DEFAULT.withClusterName(HUB + "-" + port).withPorts(port, PORTS);
     }
 
-    /** One member, and what holds it up. */
+    /** A member and the means to pause it. */
     static final class RestlessMember {
 
         final HazelcastInstance instance;
@@ -122,13 +122,14 @@ final class RestlessHubs implements AutoCloseable {
         return this.counts;
     }
 
-    /** Those that are here, and were not told to leave. */
+    /** Return the members that have not been killed or asked to leave. */
     List<RestlessMember> members() {
         return this.members;
     }
 
     /**
-     * At the address of one that was killed, if any: voters are known by their addresses.
+     * Add a member. It reuses the address of a killed member if there is one, because
+     * voters are identified by address.
      */
     RestlessMember join() throws InterruptedException {
         MapQuorum guard = new MapQuorum(0);
@@ -148,7 +149,7 @@ final class RestlessHubs implements AutoCloseable {
         return member;
     }
 
-    /** Ends a member as a crash would: nobody is told. */
+    /** Terminate a member without notice, as a crash would. */
     void kill(RestlessMember member) {
         this.members.remove(member);
         this.counts.doubt(!HazelcastBackups.areComplete(member.instance));
@@ -156,11 +157,11 @@ final class RestlessHubs implements AutoCloseable {
         this.portsOfKilled.add(member.instance.getCluster().getLocalMember().getAddress().getPort());
         member.instance.getLifecycleService().terminate();
         this.counts.doubt(false);
-        // what is left of it must not pile up in a long run
+        // Stop the hub too, so that its resources do not accumulate in a long run.
         Thread.startVirtualThread(() -> stop(member, Duration.ofMillis(1)));
     }
 
-    /** Has a member hand over its children and go; complete when it has. */
+    /** Drain and shut down a member asynchronously. */
     CompletableFuture<Void> leave(RestlessMember member) {
         this.members.remove(member);
         return CompletableFuture.runAsync(() -> {
@@ -170,7 +171,8 @@ final class RestlessHubs implements AutoCloseable {
     }
 
     /**
-     * What each member knows of the others, and of the first children that a text names.
+     * Describe each member's view of the cluster and of the first three children
+     * mentioned in a failure message.
      */
     String describe(String complaint) {
         List<String> ids = CHILD.matcher(complaint).results().map(MatchResult::group).distinct().limit(3).toList();
@@ -193,7 +195,7 @@ final class RestlessHubs implements AutoCloseable {
         }
     }
 
-    /** All at once: none is to take over what another one leaves. */
+    /** Terminate all members at once, so that none takes over the children of another. */
     @Override
     public void close() {
         this.members.parallelStream().forEach((member) -> member.instance.getLifecycleService().terminate());

@@ -15,9 +15,9 @@ import io.processhub.RoleAware;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which replicas of children run, and which of them were told that they are active, at
- * every moment. Keeps what must not be: two active replicas of one child, or an active
- * one under an epoch that is past.
+ * Tracks which replicas are running and which were notified that they are active. Records
+ * a violation if a child has two active replicas, or an active replica with a stale
+ * epoch.
  */
 final class RoleRecord {
 
@@ -27,7 +27,7 @@ final class RoleRecord {
 
     private final Set<Place> dead = new HashSet<>();
 
-    /** Children whose active replica was killed, and when. */
+    /** The time at which each child's active replica was killed. */
     private final Map<ChildKey, Long> orphaned = new HashMap<>();
 
     private final List<Long> gaps = new ArrayList<>();
@@ -36,12 +36,12 @@ final class RoleRecord {
 
     private long changes;
 
-    /** Where replicas run that end together when it crashes. */
+    /** Identifies a member, whose replicas all end when it crashes. */
     static final class Place {
 
     }
 
-    /** A child type whose replicas stand in this record. */
+    /** A child that reports its role to the enclosing recorder. */
     final class Replica implements ChildProcess<@Nullable Object>, RoleAware {
 
         private final Place place;
@@ -52,7 +52,9 @@ final class RoleRecord {
 
         private Role role = Role.PASSIVE;
 
-        /** It may yet be told a role: that is done beside its run. */
+        /**
+         * Role callbacks run on another thread and can arrive after the child has ended.
+         */
         private boolean ended;
 
         Replica(Place place, Workers workers) {
@@ -90,7 +92,9 @@ final class RoleRecord {
 
     }
 
-    /** Workers of a member whose children of type "replica" stand in this record. */
+    /**
+     * Return a member's child types, whose "replica" children report to this recorder.
+     */
     Workers workers(Place place) {
         Workers workers = new Workers();
         return workers.withBean("replica", () -> new Replica(place, workers));
@@ -127,7 +131,7 @@ final class RoleRecord {
         }
     }
 
-    /** Nothing there acts any more, as if its process had been killed. */
+    /** Ignore the member's replicas from now on, as if its process had been killed. */
     synchronized void kill(Place place) {
         this.dead.add(place);
         long now = System.nanoTime();
@@ -141,17 +145,15 @@ final class RoleRecord {
         });
     }
 
-    /** What must not be, and was. */
     synchronized List<String> violations() {
         return List.copyOf(this.violations);
     }
 
-    /** How often a replica began, ended, or was told a role. */
+    /** Return how often a replica started, ended or was notified of a role. */
     synchronized long changes() {
         return this.changes;
     }
 
-    /** Roles of the replicas of each child. */
     synchronized Map<ChildKey, List<Role>> roles() {
         Map<ChildKey, List<Role>> roles = new HashMap<>();
         this.replicas.forEach((key, all) -> {
@@ -162,11 +164,11 @@ final class RoleRecord {
         return roles;
     }
 
-    /** How long children were without an active replica after a kill. */
+    /** Summarize how long children had no active replica after a kill. */
     @Override
     public synchronized String toString() {
         if (this.gaps.isEmpty()) {
-            return this.changes + " changes, nobody was killed";
+            return this.changes + " changes, no promotions after a kill";
         }
         List<Long> sorted = this.gaps.stream().sorted().toList();
         return "%d changes, %d promotions after a kill: p50 %d ms, p99 %d ms, longest %d ms".formatted(this.changes,

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the record of roles makes of a replica that ends as it becomes active. */
+/** Tests {@link RoleRecord} with a replica that ends while it is being promoted. */
 class RoleRecordTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -73,9 +73,9 @@ class RoleRecordTest {
         this.supervisor.close();
     }
 
-    /** Roles are told beside the run of a child, which may be over when it hears one. */
+    /** Role callbacks run on another thread and can arrive after the child has ended. */
     @Test
-    void whoHasEndedDoesNotStandInItAsActiveForEver() {
+    void endedReplicaIsNotRecordedAsActive() {
         Claim claim = new Claim(new MemberId("m#1"), 1, Role.PASSIVE, Claim.State.RUNNING, 1, null);
         this.supervisor.start(new Effect.StartChild(SPEC, claim, 7));
         await().atMost(SOON)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children whose owner is too busy to start them in time, and does so later. */
+/** Tests the rollback of children whose busy owner starts them after the timeout. */
 class RolledBackStartTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -27,7 +27,7 @@ class RolledBackStartTest {
     private static final int CHILDREN = 40;
 
     @Test
-    void theyAreAsIfTheyHadNeverBeenStarted() throws Exception {
+    void childrenStartedAfterRollbackAreRemovedAgain() throws Exception {
         try (RestlessHubs hubs = new RestlessHubs(new Singularity(), new Divergence())) {
             RestlessMember caller = hubs.join();
             RestlessMember busy = hubs.join();

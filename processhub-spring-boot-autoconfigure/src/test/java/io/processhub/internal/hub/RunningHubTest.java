@@ -41,10 +41,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * What holds for a running hub whenever all has been quiet for a while, whatever happened
- * before: members pause, die, leave and return about once a second, while all children
- * are called, keep their counts, and are started and stopped. {@code .ci/soak} lets each
- * case go on for an hour, {@code -Dprocesshub.seed=42} chooses what happens.
+ * Checks the invariants that must hold whenever a hub has settled. Members pause, crash,
+ * leave and rejoin about once per second while children are started, called, checkpointed
+ * and stopped. {@code .ci/soak} runs each case for an hour. Use {@code
+ * -Dprocesshub.seed=42} to select the sequence of events.
  */
 class RunningHubTest {
 
@@ -53,10 +53,10 @@ class RunningHubTest {
     private static final Duration UNREST = Duration
         .ofSeconds(Long.getLong("processhub.unrest-seconds", LongRun.size(10, 300)));
 
-    /** Time between two looks at what must hold when all is quiet. */
+    /** How long faults are injected between two checks of the invariants. */
     private static final Duration STRETCH = Duration.ofSeconds(5);
 
-    /** All must be well when nothing has happened for so long. */
+    /** The invariants must hold within this time after the last fault. */
     private static final Duration QUIET = Duration.ofSeconds(30);
 
     private static final int FEWEST = 4;
@@ -75,12 +75,12 @@ class RunningHubTest {
 
     private final Map<String, Integer> events = new TreeMap<>();
 
-    /** How long it took each time until all was well. */
+    /** The duration of each recovery. */
     private final List<Duration> recoveries = new ArrayList<>();
 
     @ParameterizedTest
     @MethodSource
-    void everyChildAnswersOnceAllIsQuiet(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance)
+    void everyChildRespondsOnceClusterHasSettled(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance)
             throws Exception {
         try (RestlessHubs hubs = new RestlessHubs(redundancy, tolerance); this.clock) {
             begin(hubs, this.customers);
@@ -88,15 +88,15 @@ class RunningHubTest {
             var calls = this.clock.scheduleWithFixedDelay(() -> this.customers.call(any(hubs, callers).template), 0,
                     Customers.BETWEEN_CALLS.toMillis(), TimeUnit.MILLISECONDS);
             long end = System.nanoTime() + UNREST.toNanos();
-            // a short run goes on for a little if no child has changed its member yet
+            // Extend a short run if no child has moved to another member yet.
             while (System.nanoTime() - end < 0 || (hubs.counts().comparisons() == 0 && this.recoveries.size() < 10)) {
                 stir(hubs);
                 awaitWell(hubs, redundancy);
             }
             assertThat(hubs.counts().comparisons()).as("states that were compared on another member").isPositive();
-            assertThat(calls.cancel(false)).as("children were called to the end").isTrue();
+            assertThat(calls.cancel(false)).as("children were called until the end").isTrue();
             this.recoveries.sort(null);
-            // in one piece, since other clusters log meanwhile
+            // Print with a single call, because other clusters log concurrently.
             System.out.println(String.format(
                     "Figures of %s, %s: %s, %d answers, %d states compared, %d looks, well after %d ms (median), %d ms at most",
                     tolerance, redundancy, this.events, this.customers.answers(), hubs.counts().comparisons(),
@@ -105,14 +105,14 @@ class RunningHubTest {
         }
     }
 
-    static Stream<Arguments> everyChildAnswersOnceAllIsQuiet() {
+    static Stream<Arguments> everyChildRespondsOnceClusterHasSettled() {
         Replication standby = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
         return Stream.of(new Divergence(), new MajorityQuorum(MOST, true), new StaticQuorum(3, false))
             .flatMap((tolerance) -> Stream.of(arguments(new Singularity(), tolerance), arguments(standby, tolerance)));
     }
 
-    /** One after the other where cases run at the same time: the JVM is still slow. */
+    /** Start the cluster. Parallel cases take turns because the JVM has not warmed up. */
     private static synchronized void begin(RestlessHubs hubs, Customers customers) throws InterruptedException {
         for (int i = 0; i < MOST; i++) {
             hubs.join();
@@ -156,14 +156,14 @@ class RunningHubTest {
             RestlessMember member = note("pause", any(hubs));
             CompletableFuture<Void> over = pause(member, pauseMillis());
             int again = this.random.nextBoolean() ? pauseMillis() : 0;
-            // once more, as soon as it has taken breath
+            // Pause again shortly after the member has resumed.
             Executor soon = (task) -> this.clock.schedule(task, 40, TimeUnit.MILLISECONDS);
             this.open.add((again > 0) ? over.thenComposeAsync((none) -> pause(member, again), soon) : over);
         }
         else if (hubs.members().size() <= FEWEST) {
             note("join", hubs.join());
         }
-        // in turns, so that a short run has both
+        // Alternate kills and leaves, so that even a short run has both.
         else if (this.events.getOrDefault("kill", 0) <= this.events.getOrDefault("leave", 0)) {
             hubs.kill(note("kill", any(hubs)));
         }
@@ -188,9 +188,9 @@ class RunningHubTest {
             await().atMost(QUIET).untilAsserted(() -> assertWell(hubs, redundancy));
         }
         catch (ConditionTimeoutException ex) {
-            // threads do not do the same again, so this is all there is to go by
+            // Thread timing is not reproducible, so capture as much as possible now.
             String known = ex.getMessage() + hubs.describe(String.valueOf(ex.getMessage()));
-            // the report comes only when all cases are over
+            // Log immediately, because the test report is written only after all cases.
             log.error("not well: {}", known);
             throw new AssertionError(known, ex);
         }
@@ -205,24 +205,24 @@ class RunningHubTest {
         members.getFirst().template.children().forEach((row) -> rows.put(row.key(), row));
         Set<String> known = new TreeSet<>();
         rows.keySet().forEach((key) -> known.add(key.value()));
-        assertThat(without(this.customers.running(), known)).as("children that were started, and are not known")
+        assertThat(without(this.customers.running(), known)).as("started children missing from the registry")
             .isEmpty();
         assertThat(known.stream().filter(this.customers.absent()::contains))
-            .as("children that were stopped, and are known")
+            .as("stopped children still in the registry")
             .isEmpty();
         Map<ChildKey, List<Role>> roles = new TreeMap<>();
         members.forEach((member) -> member.workers.running()
             .forEach((key, child) -> roles.computeIfAbsent(key, (k) -> new ArrayList<>()).add(child.role())));
-        assertThat(without(roles.keySet(), rows.keySet())).as("children that run, and should not").isEmpty();
+        assertThat(without(roles.keySet(), rows.keySet())).as("running children missing from the registry").isEmpty();
         List<Role> due = new ArrayList<>(List.of(Role.ACTIVE));
         due.addAll(Collections.nCopies(Math.min(redundancy.copies(members.size()), members.size()) - 1, Role.PASSIVE));
         Map<ChildKey, List<Role>> odd = new TreeMap<>();
         rows.keySet().forEach((key) -> odd.put(key, roles.getOrDefault(key, List.of()).stream().sorted().toList()));
         odd.values().removeIf(due::equals);
-        assertThat(odd).as("replicas that are not one that is active and those that stand by").isEmpty();
+        assertThat(odd).as("children without exactly one active replica and the expected standbys").isEmpty();
         Map<String, Long> counts = this.customers.counts(any(hubs).template, known, Duration.ofSeconds(2));
-        assertThat(without(known, counts.keySet())).as("children that do not answer").isEmpty();
-        // last, since a child shows a lost state when it is called
+        assertThat(without(known, counts.keySet())).as("children that do not respond").isEmpty();
+        // Check this last, because lost state is detected only when a child is called.
         assertThat(hubs.counts().violations()).isEmpty();
     }
 

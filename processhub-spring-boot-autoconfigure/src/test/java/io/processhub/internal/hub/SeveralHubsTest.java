@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Hubs that share Hazelcast members, and members that run only some of them. */
+/**
+ * Tests hubs that share Hazelcast members, where each member runs only some of the hubs.
+ */
 class SeveralHubsTest {
 
     private static final int CHILDREN = 60;
@@ -81,7 +83,7 @@ class SeveralHubsTest {
     }
 
     @Test
-    void hubsOnTheSameMembersKnowNothingOfEachOther() throws Exception {
+    void hubsOnSameMembersAreIndependent() throws Exception {
         for (int i = 0; i < 3; i++) {
             this.instances.add(this.factory.startHazelcast());
         }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Many children on six real members. */
+/** Tests many children on six real members. */
 class SixMembersTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -46,7 +46,7 @@ class SixMembersTest {
     private static final List<String> IDS = SPECS.stream().map((spec) -> spec.key().value()).toList();
 
     @Test
-    void everyMemberHearsOfEveryChildAndEachRunsOnItsPlaceOnTheRing() throws Exception {
+    void childrenRunOnTheirRingOwnersAndEveryMemberIsNotified() throws Exception {
         try (TestHubs hubs = six(new TestHubs())) {
             assertThat(start(hubs)).isEqualTo(owners(hubs, new ConsistentHashing()));
             assertEveryoneHasHeard(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
@@ -63,7 +63,9 @@ class SixMembersTest {
         return owners;
     }
 
-    /** Each is started again where it was, and every member knows of that. */
+    /**
+     * Make all children fail, and assert that every member sees them restart in place.
+     */
     private static void failAll(TestHubs hubs) {
         Map<ChildKey, MemberId> before = hubs.running();
         hubs.members().forEach((member) -> member.workers.failAll());
@@ -80,7 +82,7 @@ class SixMembersTest {
     }
 
     @Test
-    void soItIsWithALoadBalancerWhoseMembersTakeWhatTheyHaveLeft() throws Exception {
+    void loadBalancerUsesAllMembersAndEveryMemberIsNotified() throws Exception {
         LoadBalancer strategy = new LoadBalancer(new LoadSampling(Duration.ofSeconds(30), 30, 0.9), false);
         try (TestHubs hubs = six(new TestHubs(RestartPolicy.DEFAULT, strategy))) {
             assertThat(new HashSet<>(start(hubs).values())).hasSize(6);
@@ -106,9 +108,12 @@ class SixMembersTest {
         }
     }
 
-    /** Nobody is told of anything, but members compare what they know. */
+    /**
+     * The strategy publishes no updates, so views converge only by periodic
+     * synchronization.
+     */
     @Test
-    void whatNobodyWasToldIsFoundByComparison() throws Exception {
+    void periodicSyncFindsUnpublishedUpdates() throws Exception {
         try (TestHubs hubs = six(new TestHubs(new Silence()))) {
             start(hubs);
             assertEveryoneKnowsTheSpecs(hubs);

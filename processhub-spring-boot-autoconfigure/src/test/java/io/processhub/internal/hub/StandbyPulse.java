@@ -12,8 +12,8 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child of tests with replicas, of which the active one counts, and tells a witness of
- * each number.
+ * A replicated test child whose active replica counts periodically and reports to a
+ * {@link PulseWitness}.
  */
 final class StandbyPulse implements ChildProcess<@Nullable Object>, Handover<Pulse.Count> {
 
@@ -29,12 +29,12 @@ final class StandbyPulse implements ChildProcess<@Nullable Object>, Handover<Pul
     }
 
     /**
-     * What all children of a test share.
+     * The settings and results that all children of a test share.
      *
-     * @param witness hears every number
-     * @param counts how far each child got
-     * @param interval between numbers
-     * @param keeps whether each number is kept as a checkpoint
+     * @param witness the receiver of every number
+     * @param counts the latest count of each child
+     * @param interval the time between two numbers
+     * @param keeps whether each number is checkpointed
      */
     record Ward(PulseWitness witness, Map<ChildKey, Long> counts, Duration interval, boolean keeps) {
 
@@ -42,7 +42,7 @@ final class StandbyPulse implements ChildProcess<@Nullable Object>, Handover<Pul
             this(new PulseWitness(), new ConcurrentHashMap<>(), interval, keeps);
         }
 
-        /** Child types of a member, of which "pulse" is this one. */
+        /** Return a member's child types, with this class registered as "pulse". */
         Workers workers() {
             Workers workers = new Workers();
             return workers.withBean("pulse", () -> new StandbyPulse(workers, this));

@@ -23,7 +23,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** Children that belong to a row of the application. */
+/** Tests starts that are deferred until the application's transaction commits. */
 class StartAfterCommitTest {
 
     private static final StartOptions OPTIONS = StartOptions.defaults().afterCommit(true);
@@ -76,7 +76,7 @@ class StartAfterCommitTest {
     }
 
     @Test
-    void whatIsStartedRightAfterTheCommitStartsAsWell() throws Exception {
+    void startFromAfterCommitCallbackSucceeds() throws Exception {
         CompletableFuture<StartResult> answer = new CompletableFuture<>();
         this.transaction.executeWithoutResult(
                 (status) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -91,7 +91,7 @@ class StartAfterCommitTest {
     }
 
     @Test
-    void withoutATransactionItStartsAtOnce() throws Exception {
+    void childStartsImmediatelyWithoutTransaction() throws Exception {
         assertThat(start("alone").get(30, TimeUnit.SECONDS).orThrow().ids()).containsExactly("alone");
     }
 

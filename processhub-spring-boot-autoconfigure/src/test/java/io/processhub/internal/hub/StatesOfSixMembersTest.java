@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The states of 1,000 children while five members join the first and one leaves. */
+/** Tests the state of many children while five members join and one leaves. */
 class StatesOfSixMembersTest {
 
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -37,7 +37,7 @@ class StatesOfSixMembersTest {
     }
 
     @Test
-    void everyChildThatMovesGoesOnWithItsStateAndItsMetadata() throws Exception {
+    void migratedChildrenKeepTheirStateAndMetadata() throws Exception {
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             TestMember first = join(hubs);
             first.template

@@ -24,12 +24,15 @@ import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Children that end the JVM, which waits for its children. */
+/**
+ * Tests children that call {@code System.exit}, although the JVM's shutdown waits for
+ * children to end.
+ */
 @Tag("long")
 class SystemExitTest {
 
     @Test
-    void aChildThatEndsTheJvmIsNotWaitedFor(@TempDir Path directory) throws Exception {
+    void shutdownDoesNotWaitForChildThatCalledExit(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
         Process jvm = TestJvm.start(Application.class, List.of(), List.of(), log,
                 List.of("--spring.main.web-application-type=none", "--processhub.cluster.join.mode=single",
@@ -65,7 +68,8 @@ class SystemExitTest {
         }
 
         /**
-         * One ends the JVM by itself, the other one the application when it is called.
+         * One child exits from this method. The other closes the application and exits
+         * from a call.
          */
         @Override
         public void run(ChildContext<Boolean> child) throws InterruptedException {

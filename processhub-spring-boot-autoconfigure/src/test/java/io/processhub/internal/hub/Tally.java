@@ -10,7 +10,7 @@ import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import org.jspecify.annotations.Nullable;
 
-/** A child of tests that counts, and whose count is its state. */
+/** A test child whose state is a counter. */
 public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Count>, TallyApi {
 
     private final Workers workers;
@@ -28,15 +28,15 @@ public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Cou
     }
 
     /**
-     * State of a tally.
+     * The child's state.
      *
-     * @param count how far it got
-     * @param ballast what makes it large, or worse
+     * @param count the current count
+     * @param ballast a payload that makes the state too large or unserializable
      */
     record Count(long count, @Nullable Object ballast) {
     }
 
-    /** Nobody can write it. */
+    /** A value that Jackson cannot serialize. */
     static final class Unserialisable {
 
         @SuppressWarnings("unused")
@@ -46,21 +46,21 @@ public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Cou
 
     }
 
-    /** How tallies export their state. */
+    /** The behavior of {@code exportState()}. */
     enum Export {
 
         WORKS, THROWS, BLOCKS, IS_TOO_LARGE, IS_UNSERIALISABLE, IS_NULL
 
     }
 
-    /** How the tallies of a test behave, and what became of them. */
+    /** Controls the behavior of a test's children and collects their statistics. */
     public static final class Habits {
 
         volatile Export export = Export.WORKS;
 
         volatile boolean ready = true;
 
-        /** Exports that block do so until then, whatever happens. */
+        /** Blocking exports wait for this latch and ignore interrupts. */
         final CountDownLatch unblocked = new CountDownLatch(1);
 
         final CountDownLatch exporting = new CountDownLatch(1);
@@ -141,13 +141,13 @@ public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Cou
                 interrupted = false;
             }
             catch (InterruptedException ex) {
-                // it is deaf as well
+                // Ignore the interrupt.
             }
         }
         return new Count(-5, null);
     }
 
-    /** What callers without null checks may answer. */
+    /** Return {@code null}, as application code without null checks might. */
     @SuppressWarnings("NullAway")
     private static Count nothing() {
         return null;

@@ -1,15 +1,18 @@
 package io.processhub.internal.hub;
 
-/** What a {@link Tally} can be called by. */
+/** The client interface of {@link Tally}. */
 interface TallyApi {
 
-    /** Counts one more; answers how many these are. */
+    /** Increment and return the count. */
     long count();
 
-    /** Keeps the count as a checkpoint; answers it. */
+    /** Checkpoint and return the count. */
     long keep();
 
-    /** Keeps something else as a checkpoint, if it can; answers what went wrong. */
+    /**
+     * Try to checkpoint a state of the given size, and return the error message if that
+     * fails.
+     */
     String keepLarge(int bytes);
 
     String keepUnserialisable();

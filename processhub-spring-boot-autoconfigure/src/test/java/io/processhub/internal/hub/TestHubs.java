@@ -55,8 +55,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Members of one hub in this JVM, each on a Hazelcast member of its own, on free ports of
- * loopback.
+ * A test cluster in this JVM. Each member of the hub has its own Hazelcast member on a
+ * free loopback port.
  */
 final class TestHubs implements AutoCloseable {
 
@@ -122,32 +122,35 @@ final class TestHubs implements AutoCloseable {
             .withPorts(FreePorts.first(8), 8);
     }
 
-    /** For members that join from now on, in tests that kill one every few seconds. */
+    /**
+     * Disable the quarantine on members that join from now on, for tests that kill a
+     * member every few seconds.
+     */
     void disableQuarantine() {
         this.settings = this.settings.withCrashWindow(Duration.ZERO);
     }
 
-    /** Members that join from now on keep states in this way. */
+    /** Set the state configuration of members that join from now on. */
     TestHubs keeping(Function<StateStore, StateKeeping> states) {
         this.states = states;
         return this;
     }
 
-    /** Members that join from now on have somebody say who votes. */
+    /** Set the arbiter of members that join from now on. */
     TestHubs arbitratedBy(Supplier<Arbiter> arbiter) {
         this.arbiter = arbiter;
         return this;
     }
 
-    /** Members that join from now on hear of changes of the registry too. */
+    /** Make members that join from now on record registry events too. */
     TestHubs hearingOfRows() {
         this.hearingOfRows = true;
         return this;
     }
 
     /**
-     * Keeps what happens, but for changes of the registry unless the test wants them, as
-     * an application mostly does.
+     * Records events. Like most applications, it does not subscribe to registry events
+     * unless the test requests them.
      */
     private record Listener(ConcurrentLinkedQueue<ProcessHubEvent> events, boolean rows) implements HubListener {
 
@@ -195,7 +198,7 @@ final class TestHubs implements AutoCloseable {
             return this.hub.localMember().id();
         }
 
-        /** Ends the member as a crash would: nobody is told. */
+        /** Terminate the member without notice, as a crash would. */
         void kill() {
             this.instance.getLifecycleService().terminate();
         }
@@ -220,7 +223,7 @@ final class TestHubs implements AutoCloseable {
         return join(HazelcastMember.start(config), workers.get(), guard);
     }
 
-    /** Joins with a Hazelcast member that the test has started itself. */
+    /** Add a member that uses a Hazelcast instance started by the test. */
     TestMember join(HazelcastInstance instance, Workers workers) throws InterruptedException {
         return join(instance, workers, new MapQuorum(0));
     }
@@ -235,7 +238,7 @@ final class TestHubs implements AutoCloseable {
         return member;
     }
 
-    /** A Hazelcast member on which no hub runs yet. */
+    /** Start a Hazelcast member without a hub. */
     HazelcastInstance startHazelcast() {
         return HazelcastMember.start(this.hazelcast);
     }
@@ -250,15 +253,15 @@ final class TestHubs implements AutoCloseable {
     }
 
     /**
-     * Whether each hears the votes of all members. A quorum of the first ones may be lost
-     * for a moment when the next one is let in and has yet to vote.
+     * Return whether every hub receives the votes of all members. Until then, quorum can
+     * be lost briefly when a new voter has been added but has not voted yet.
      */
     static boolean haveAllVotes(Stream<LocalHub> hubs) {
         List<LocalHub> all = hubs.toList();
         return all.stream().allMatch((hub) -> hub.quorum().held() && hub.quorum().visible() == all.size());
     }
 
-    /** Waits until the maps have their backups: a kill loses nothing then. */
+    /** Wait until the maps' backups are complete, so that a kill loses no data. */
     void awaitBackups() {
         await().atMost(Duration.ofSeconds(60))
             .until(() -> HazelcastBackups.areComplete(this.members.getFirst().instance));
@@ -273,19 +276,20 @@ final class TestHubs implements AutoCloseable {
         leave(member, Duration.ofSeconds(30));
     }
 
-    /** A member leaves, whatever is left on it after this time. */
+    /** Make a member leave, even if children remain on it after the timeout. */
     void leave(TestMember member, Duration timeout) throws InterruptedException {
         this.members.remove(member);
         member.leave(timeout);
     }
 
-    /** Where each child runs; fails if one runs twice. */
+    /** Return the member that runs each child, and fail if a child runs twice. */
     Map<ChildKey, MemberId> running() {
         Map<ChildKey, TestMember> running = new HashMap<>();
         for (TestMember member : this.members) {
             member.workers.running().keySet().forEach((key) -> {
                 TestMember other = running.put(key, member);
-                // it may have moved since the other one was asked
+                // Check again, because the child may have moved since the other member
+                // was read.
                 assertThat(other != null && other.workers.running().containsKey(key)).as("%s runs twice", key)
                     .isFalse();
             });
@@ -295,13 +299,13 @@ final class TestHubs implements AutoCloseable {
         return places;
     }
 
-    /** Waits until this many children run, and every member's view says where. */
+    /** Wait until the given number of children run and every view shows where. */
     Map<ChildKey, MemberId> awaitRunning(int count) {
         return awaitRunning(count, Duration.ofSeconds(30));
     }
 
     Map<ChildKey, MemberId> awaitRunning(int count, Duration atMost) {
-        // the next child may be on its way already
+        // Return the verified snapshot, because another migration may already have begun.
         AtomicReference<Map<ChildKey, MemberId>> found = new AtomicReference<>(Map.of());
         await().atMost(atMost).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
             Map<ChildKey, MemberId> running = running();
@@ -322,7 +326,7 @@ final class TestHubs implements AutoCloseable {
         return claims;
     }
 
-    /** All at once: none is to take over what another one leaves. */
+    /** Terminate all members at once, so that none takes over the children of another. */
     @Override
     public void close() {
         this.members.parallelStream().forEach(TestMember::kill);

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Children, strategies and clusters that do what they should not. */
+/** Tests misbehaving children, strategies and clusters. */
 class TroubleTest {
 
     @Test
@@ -58,7 +58,7 @@ class TroubleTest {
     }
 
     @Test
-    void childrenThatANewcomerCannotBuildGoOnWhereTheyWere() throws Exception {
+    void childrenThatNewMemberCannotCreateReturnToOldMember() throws Exception {
         int children = 100;
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join(() -> new Workers().with("known", (child) -> Thread.sleep(Long.MAX_VALUE)));
@@ -77,7 +77,7 @@ class TroubleTest {
     }
 
     @Test
-    void aChildThatBlocksInItsConstructorIsShownAsStartingHoldsUpNobodyAndCanBeStopped() throws Exception {
+    void childBlockedInConstructorIsStartingBlocksNoOtherAndCanBeStopped() throws Exception {
         CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join(() -> new Workers().slowToBuild("slow", ready));
@@ -99,7 +99,7 @@ class TroubleTest {
     }
 
     @Test
-    void theRegistryNamesWhatWentWrongFirst() throws Exception {
+    void registryReportsRootCause() throws Exception {
         RestartPolicy once = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 0, Duration.ofSeconds(4),
                 RestartPolicy.Backoff.NONE);
         try (TestHubs hubs = new TestHubs(once)) {
@@ -151,7 +151,7 @@ class TroubleTest {
     }
 
     @Test
-    void aStrategyThatNamesStrangersAndDoublesIsCorrected() throws Exception {
+    void unknownAndDuplicateOwnersFromStrategyAreIgnored() throws Exception {
         DistributionStrategy ring = new ConsistentHashing();
         DistributionStrategy odd = (specs, members, copies) -> {
             var owners = ring.owners(specs, members, copies);
@@ -167,7 +167,7 @@ class TroubleTest {
     }
 
     @Test
-    void aHubThatHasLostItsClusterStopsItsChildrenAndItselfAndAnswersWhatWasAsked() throws Exception {
+    void hubThatLosesItsClusterStopsAndFailsPendingRequests() throws Exception {
         CompletableFuture<@Nullable Void> release = new CompletableFuture<>();
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join(() -> new Workers().with("deaf", (child) -> release.join()));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** States that can be written, and not be read. */
+/** Tests states that can be serialized but not deserialized. */
 class UnreadableStateTest {
 
     private static final ChildKey KEY = new ChildKey("a");
@@ -41,7 +41,7 @@ class UnreadableStateTest {
     private final Checkpoints checkpoints = new Checkpoints(
             new StateKeeping(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
 
-    /** As a builder makes it. */
+    /** Has only a private constructor, like a class that is created by a builder. */
     static final class Built {
 
         private final String name;
@@ -57,7 +57,7 @@ class UnreadableStateTest {
     }
 
     @Test
-    void oneThatCouldNotBeReadAgainIsNotKept() {
+    void stateThatCannotBeDeserializedIsNotSaved() {
         for (int i = 0; i < 2; i++) {
             assertThatExceptionOfType(ChildStateException.class)
                 .isThrownBy(() -> this.checkpoints.bytes().write(KEY, new Built("x"), Built.class))
@@ -68,7 +68,7 @@ class UnreadableStateTest {
     }
 
     @Test
-    void theOneThatIsKeptStaysAndTheChildSaysWhy() {
+    void unreadableStoredStateIsRetainedAndFailsTheStart() {
         assertThatExceptionOfType(ChildStateException.class).isThrownBy(() -> begin(new Counting(false)))
             .withMessageContaining("cannot be read as " + Count.class.getName())
             .withMessageContaining("many")
@@ -77,7 +77,7 @@ class UnreadableStateTest {
     }
 
     @Test
-    void aChildMayBeginWithoutIt() throws Exception {
+    void childMayStartWithoutUnreadableState() throws Exception {
         Counting counting = new Counting(true);
         ChildState state = begin(counting);
         assertThat(counting.imported).isEmpty();

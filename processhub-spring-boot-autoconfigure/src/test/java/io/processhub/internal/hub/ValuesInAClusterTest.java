@@ -32,13 +32,13 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Values of many types on every way that there is between real members. */
+/** Tests values of many types on every path between real members. */
 class ValuesInAClusterTest {
 
     private static final Baggage BAGGAGE = Baggage.full();
 
     @Test
-    void whateverAChildIsGivenSentAndKeepsArrivesNearFarAndAfterEachWayToAnotherMember() throws Exception {
+    void argumentsMessagesAndStateSurviveCallsRestartMoveTakeoverAndOutage() throws Exception {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
             .properties("spring.main.web-application-type=none", "processhub.durability.store=jdbc",
                     "processhub.durability.checkpoint-delay=0s", "processhub.migration.strategy=hot-swap",
@@ -71,7 +71,7 @@ class ValuesInAClusterTest {
             assertThat(client(first.hub()).args()).isEqualTo(BAGGAGE);
             List.copyOf(cluster.members()).forEach(cluster::kill);
             cluster.start(1).awaitRunning("porter");
-            assertThat(client(cluster.hub()).kept()).as("after the end of all members").isEqualTo(BAGGAGE);
+            assertThat(client(cluster.hub()).kept()).as("after all members were down").isEqualTo(BAGGAGE);
             assertThat(client(cluster.hub()).args()).isEqualTo(BAGGAGE);
         }
     }

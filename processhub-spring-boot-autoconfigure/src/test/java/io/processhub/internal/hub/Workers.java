@@ -19,8 +19,8 @@ import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Child types of a test, each a piece of code; knows which children run right now, and
- * how often each was built.
+ * Child types defined by test code. Tracks which children are running and how many beans
+ * were created and destroyed.
  */
 public final class Workers implements ChildTypes {
 
@@ -51,14 +51,17 @@ public final class Workers implements ChildTypes {
         return this;
     }
 
-    /** A type whose beans can be called; they must run {@link #during}. */
+    /**
+     * Register a type whose beans can be called. The beans must do their work inside
+     * {@link #during}.
+     */
     public Workers withBean(String type, Supplier<ChildProcess<@Nullable Object>> beans) {
         this.beans.put(type, beans);
         return with(type, (child) -> {
         });
     }
 
-    /** Counts a child as running while it does something. */
+    /** Count the child as running while the given work executes. */
     void during(ChildContext<?> child, Work work) throws Exception {
         this.threads.put(child.key(), Thread.currentThread());
         this.running.put(child.key(), child);
@@ -71,19 +74,18 @@ public final class Workers implements ChildTypes {
         }
     }
 
-    /** Makes all children here fail that sleep. */
+    /** Interrupt all running children, which makes the sleeping ones fail. */
     void failAll() {
         this.threads.values().forEach(Thread::interrupt);
     }
 
-    /** What a child does. */
     interface Work {
 
         void run() throws Exception;
 
     }
 
-    /** A type whose beans take until the future is complete to be built. */
+    /** Register a type whose bean creation blocks until the future completes. */
     public Workers slowToBuild(String type, CompletableFuture<?> ready) {
         this.slow.put(type, ready);
         return with(type, (child) -> Thread.sleep(Long.MAX_VALUE));
@@ -101,7 +103,7 @@ public final class Workers implements ChildTypes {
         return this.destroyed.get();
     }
 
-    /** Whether the thread of a child was interrupted while its bean was destroyed. */
+    /** Return whether any bean was destroyed on a thread with the interrupt flag set. */
     boolean isDestroyedInterrupted() {
         return this.destroyedInterrupted;
     }

@@ -16,7 +16,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** JSON that an older version has written, or a person. */
+/** Tests JSON that was written by an older application version or by hand. */
 class ForeignJsonTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;
@@ -30,7 +30,7 @@ class ForeignJsonTest {
     }
 
     @Test
-    void whatAnOlderVersionDidNotKnowHasItsDefault() {
+    void missingPropertiesGetDefaultsUnlessRequired() {
         assertThat(JSON.read("{\"name\":\"a\",\"gone\":1}", Newer.class))
             .isEqualTo(new Newer("a", 0, Optional.empty(), false));
         assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> JSON.read("{}", Strict.class))
@@ -38,7 +38,7 @@ class ForeignJsonTest {
     }
 
     @Test
-    void anAddressThatSomebodyWritesMayHaveNoPort() {
+    void socketAddressMayOmitPort() {
         assertThat(JSON.read("\"example.org\"", InetSocketAddress.class))
             .isEqualTo(InetSocketAddress.createUnresolved("example.org", 0));
     }
@@ -55,7 +55,7 @@ class ForeignJsonTest {
     }
 
     @Test
-    void aMapOfArgumentsMayHaveRecordsThatComputeSomething() {
+    void argumentMapMayContainRecordsWithComputedProperties() {
         ResolvableType type = ResolvableType.forClass(Shift.class);
         Shift shift = new Shift("a", new Hours(8, 12));
         assertThat(ARGS.decode(ARGS.encode(Map.of("name", "a", "hours", shift.hours()), type), type)).isEqualTo(shift);
@@ -65,7 +65,7 @@ class ForeignJsonTest {
     }
 
     @Test
-    void whatSomebodyWritesMustBeComplete() {
+    void userSuppliedArgumentsMustBeComplete() {
         ResolvableType type = ResolvableType.forClass(Newer.class);
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> ARGS.encode(Map.of("name", "a", "open", true), type))

@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Values that need one of the application's Jackson modules. */
+/** Tests values that need one of the application's Jackson modules. */
 class JsonModulesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;
@@ -34,7 +34,7 @@ class JsonModulesTest {
     @Import(Money.Json.class)
     static class Modules {
 
-        /** How others are told of it is another matter. */
+        /** Has no qualifier, so it applies only to the application's other JSON. */
         @Bean
         JacksonModule rounded() {
             return new SimpleModule().addSerializer(new ToStringSerializer(BigDecimal.class));
@@ -46,7 +46,7 @@ class JsonModulesTest {
     }
 
     @Test
-    void modulesOfTheApplicationCountIfItSaysSo() {
+    void onlyQualifiedModulesAreApplied() {
         Offer offer = new Offer(new Money("1.50"), List.of(new Money("2")));
         assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> JSON.write(offer, Offer.class))
             .withMessageContaining("Money would lose its data");
@@ -78,7 +78,7 @@ class JsonModulesTest {
     }
 
     @Test
-    void aChildUnderTestHasThemToo() {
+    void childTestKitAppliesModules() {
         try (ChildTestKit till = ChildTestKit.of(new Till(), new Money("1.50")).modules(new Money.Json().money())) {
             assertThat(till.start().ask(new Money("2"), Money[].class)).containsExactly(new Money("1.50"),
                     new Money("2"));

@@ -23,7 +23,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Values and children that are written in Kotlin. */
+/** Tests values and children that are written in Kotlin. */
 class KotlinValuesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;
@@ -31,7 +31,7 @@ class KotlinValuesTest {
     private static final ArgsJson ARGS = new ArgsJson(JSON);
 
     @Test
-    void defaultsOfKotlinCount() throws Exception {
+    void kotlinDefaultValuesAreApplied() throws Exception {
         assertThat(JSON.read("{\"to\":\"a\"}", Class.forName("io.processhub.internal.json.KotlinValues$Mail")))
             .hasToString("Mail(to=a, retries=3, isOpen=false, note=none)");
         assertThat(JSON.read("{}", Class.forName("io.processhub.internal.json.KotlinValues$Limit")))
@@ -39,7 +39,7 @@ class KotlinValuesTest {
     }
 
     @Test
-    void aChildInKotlinHasWhatItIsGivenSentAndKeeps() throws Exception {
+    void kotlinChildReceivesArgumentsMessagesAndState() throws Exception {
         Object args = kotlin("DATA_CLASS");
         Object shapes = kotlin("SEVERAL_KINDS");
         Class<?> type = Class.forName("io.processhub.internal.json.KotlinValues$Draughtsman");
@@ -65,7 +65,7 @@ class KotlinValuesTest {
     }
 
     @Test
-    void functionsOfKotlinThatSuspendCannotBeCalled() throws Exception {
+    void suspendFunctionsAreRejected() throws Exception {
         Class<?> api = Class.forName("io.processhub.internal.json.KotlinValues$Suspending");
         assertThatExceptionOfType(IllegalArgumentException.class)
             .isThrownBy(() -> ChildClient.of(api, new ChildKey("a"), null, (key, method, args, timeout) -> {
@@ -79,7 +79,7 @@ class KotlinValuesTest {
             {}             | to: missing (expected: String)
             {"too": "a@b"} | too: no such property (expected: one of [to, retries, isOpen, note]; did you mean 'to'?)
             """)
-    void whatIsWrongIsNamedInKotlin(String json, String message) throws Exception {
+    void errorsNameInvalidKotlinProperty(String json, String message) throws Exception {
         ResolvableType type = ResolvableType.forClass(Class.forName("io.processhub.internal.json.KotlinValues$Mail"));
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> ARGS.encode(new Json(json), type))

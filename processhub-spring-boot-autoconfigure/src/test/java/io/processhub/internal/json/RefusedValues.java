@@ -4,13 +4,13 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.stream.Stream;
 
-/** Values that JSON cannot carry. */
+/** Values that cannot be represented as JSON. */
 final class RefusedValues {
 
     private RefusedValues() {
     }
 
-    /** Nothing of these would arrive. */
+    /** Return values that would lose all their data in a round trip. */
     static Stream<Object> all() {
         BitSet bits = new BitSet();
         bits.set(3);
@@ -32,7 +32,7 @@ final class RefusedValues {
 
     }
 
-    /** Shows something, and cannot be given it. */
+    /** Has a getter, but no way for Jackson to set its field. */
     static final class Sealed {
 
         private final String text;

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Types as teams declare them, of which the {@link ValueSamples} are made. */
+/** Typical application types, used by {@link ValueSamples}. */
 public final class SampleTypes {
 
     private SampleTypes() {
@@ -27,7 +27,7 @@ public final class SampleTypes {
     record Ticker(String code) {
     }
 
-    /** Its text is for people. */
+    /** Has a {@code toString()} that is meant for display and omits a component. */
     record Market(String code, ZoneId zone) {
 
         @Override
@@ -69,7 +69,7 @@ public final class SampleTypes {
 
     }
 
-    /** Two constants look the same to people. */
+    /** Both constants have the same {@code toString()}. */
     public enum Unit {
 
         MONTH, MINUTE;
@@ -92,7 +92,7 @@ public final class SampleTypes {
     record Wait(Duration time, BigDecimal price) implements Step {
     }
 
-    /** Says nothing to Jackson. */
+    /** A sealed type without Jackson annotations. */
     public sealed interface Shape {
 
     }

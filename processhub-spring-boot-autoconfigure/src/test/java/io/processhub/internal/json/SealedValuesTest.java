@@ -19,7 +19,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Values of sealed types say of which kind they are. */
+/** Tests that values of sealed types are serialized with type information. */
 class SealedValuesTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;
@@ -27,7 +27,7 @@ class SealedValuesTest {
     private static final ArgsJson ARGS = new ArgsJson(JSON);
 
     @Test
-    void aMessageOfASealedTypeSaysOfWhichKindItIs() {
+    void sealedMessageCarriesItsType() {
         SampleTypes.Shape shape = new SampleTypes.Circle(ValueSamples.EXACT);
         String json = JSON.write(shape, Object.class);
         assertThat(JSON.read(json, SampleTypes.Shape.class)).isEqualTo(shape);
@@ -35,12 +35,12 @@ class SealedValuesTest {
         assertThat(JSON.read(json, SampleTypes.Circle.class)).isEqualTo(shape);
         assertThat(JSON.read(JSON.write(SampleTypes.Dot.SMALL, Object.class), SampleTypes.Shape.class))
             .isEqualTo(SampleTypes.Dot.SMALL);
-        assertThat(JSON.read("{\"radius\":1}", SampleTypes.Circle.class)).as("as it was written before")
+        assertThat(JSON.read("{\"radius\":1}", SampleTypes.Circle.class)).as("older JSON without type information")
             .isEqualTo(new SampleTypes.Circle(BigDecimal.ONE));
     }
 
     @Test
-    void soDoesEachInACollectionOfWhichNothingIsDeclared() {
+    void elementsOfUntypedCollectionCarryTheirType() {
         Type shapes = ResolvableType.forClassWithGenerics(List.class, SampleTypes.Shape.class).getType();
         assertThat(JSON.read(JSON.write(ValueSamples.SHAPES, Object.class), shapes)).isEqualTo(ValueSamples.SHAPES);
         Type steps = ResolvableType.forClassWithGenerics(List.class, SampleTypes.Step.class).getType();
@@ -67,7 +67,7 @@ class SealedValuesTest {
              SampleTypes$Dot, SampleTypes$Square])
             {"day": "2026-13-01"} | day: "2026-13-01" (expected: LocalDate)
             """)
-    void whatIsWrongIsNamed(String json, String message) {
+    void errorsNameInvalidProperty(String json, String message) {
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> ARGS.encode(new Json(json), ResolvableType.forClass(Drawing.class)))
             .withMessage(message);

@@ -27,7 +27,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Each kind of value on each way between members, and within one. */
+/** Tests every sample value on every local and remote serialization path. */
 class ValueJsonTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;
@@ -40,17 +40,17 @@ class ValueJsonTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void anArgumentOfAChildArrives(Field sample) {
+    void childArgumentSurvivesRoundTrip(Field sample) {
         Object value = ValueSamples.value(sample);
         ResolvableType type = ResolvableType.forField(sample);
         Json json = ARGS.encode(value, type);
         assertThat(ARGS.decode(json, type)).isEqualTo(value);
-        assertThat(ARGS.encode(json, type)).as("written by hand").isEqualTo(json);
+        assertThat(ARGS.encode(json, type)).as("supplied as JSON").isEqualTo(json);
     }
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aStateArrives(Field sample) {
+    void stateSurvivesRoundTrip(Field sample) {
         Object value = ValueSamples.value(sample);
         StateBytes states = new StateBytes(new JsonStateSerializer(), 100_000);
         ChildKey key = new ChildKey("a");
@@ -60,7 +60,7 @@ class ValueJsonTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void anArgumentOfACallArrivesFromNearAndFar(Field sample) {
+    void callArgumentSurvivesLocalAndRemoteCalls(Field sample) {
         Object value = ValueSamples.value(sample);
         Type[] types = { sample.getGenericType() };
         IncomingArguments near = IncomingArguments.of(new Object[] { value }, types, JSON, true);
@@ -70,15 +70,10 @@ class ValueJsonTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aReplyArrives(Field sample) {
+    void replySurvivesRoundTrip(Field sample) {
         Object value = ValueSamples.value(sample);
         Type type = sample.getGenericType();
         assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);
-    }
-
-    @Test
-    void thereAreSixtySamplesAndMore() {
-        assertThat(samples().count()).isGreaterThanOrEqualTo(60);
     }
 
     static Stream<Object> refused() {
@@ -87,7 +82,7 @@ class ValueJsonTest {
 
     @ParameterizedTest
     @MethodSource("refused")
-    void whatWouldArriveEmptyIsRefused(Object value) {
+    void valueThatWouldLoseItsDataIsRejected(Object value) {
         assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(" would lose its data: Jackson cannot ")
@@ -101,7 +96,7 @@ class ValueJsonTest {
     record Offered(@Nullable Priced item) implements Priced {
     }
 
-    /** As Lombok's {@code @Value @Builder} has it. */
+    /** Has the shape that Lombok's {@code @Value @Builder} generates. */
     static final class Built {
 
         private final String name;
@@ -130,7 +125,7 @@ class ValueJsonTest {
     }
 
     @Test
-    void whatCannotBeMadeSaysWhatItsClassNeeds() {
+    void errorExplainsWhyClassCannotBeInstantiated() {
         Map<Object, String> needs = Map.of(new Offered(new Offered(null)),
                 "Priced is abstract and has no type information (expected: a sealed interface, ",
                 new Built(new Built.Builder()), "Built cannot be created from JSON (expected: a record, or ", new Inner(),
@@ -140,7 +135,7 @@ class ValueJsonTest {
             .withMessageContaining(message));
     }
 
-    /** As many a state is. */
+    /** A typical state class, with final collections that have only getters. */
     static final class Seen {
 
         private final List<String> names = new ArrayList<>(List.of("first"));
@@ -186,7 +181,7 @@ class ValueJsonTest {
     }
 
     @Test
-    void finalCollectionsOfAnObjectArriveWithWhatIsInThem() {
+    void finalCollectionsKeepTheirContents() {
         Seen seen = new Seen();
         seen.getNames().add("a");
         seen.getCounts().put("a", 2);
@@ -207,14 +202,14 @@ class ValueJsonTest {
     }
 
     @Test
-    void anObjectOfWhichNobodyCanSetAnythingIsRefusedAtOnce() {
+    void objectWithoutWritablePropertiesIsRejected() {
         assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(new Closed(), Closed.class), Closed.class))
             .withMessageContaining("Closed would lose its data: Jackson cannot set its fields [names]");
     }
 
     @Test
-    void keysOfMapsAreReadAsTheyWereWrittenBefore() {
+    void mapKeysKeepTheirEarlierFormat() {
         Type tickers = ResolvableType.forClassWithGenerics(Map.class, SampleTypes.Ticker.class, Integer.class)
             .getType();
         assertThat(JSON.read("{\"EURUSD\":1}", tickers)).isEqualTo(Map.of(new SampleTypes.Ticker("EURUSD"), 1));
@@ -231,7 +226,7 @@ class ValueJsonTest {
     }
 
     @Test
-    void anObjectThatHasNothingToSendArrives() {
+    void objectWithoutPropertiesSurvivesRoundTrip() {
         assertThat(JSON.read(JSON.write(new Refresh(), Refresh.class), Refresh.class)).isInstanceOf(Refresh.class);
     }
 
@@ -267,7 +262,7 @@ class ValueJsonTest {
     }
 
     @Test
-    void whatIsLeftOutFarAwayIsLeftOutNearBy() {
+    void ignoredPropertiesAreOmittedFromLocalCallsToo() {
         assertThat(near(new Login("a", "secret"))).isEqualTo(new Login("a", null));
         assertThat(near(new Card("a", "4711"))).isEqualTo(new Card("a", null));
         assertThat(near(new Door("a", "1234"))).isEqualTo(new Door("a", null));

@@ -66,8 +66,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Values as teams declare them, one of each kind: each field is a type and a value of it
- * that has to arrive as it is, whatever way it takes.
+ * Typical application values, one of each kind. Each field declares a type and a value
+ * that must survive every serialization path unchanged.
  */
 public final class ValueSamples {
 
@@ -244,7 +244,10 @@ public final class ValueSamples {
             .filter((field) -> !field.isSynthetic() && !field.getName().equals("INSTANCE"));
     }
 
-    /** Compiled by another compiler, which this one need not wait for. */
+    /**
+     * Load the Kotlin samples by name, so that javac does not depend on the Kotlin
+     * compiler's output.
+     */
     private static Class<?> kotlin() {
         try {
             return Class.forName("io.processhub.internal.json.KotlinValues");

@@ -36,7 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What Prometheus reads from three members while things happen to them. */
+/** Tests the meters that Prometheus scrapes from three members. */
 @ExtendWith(OutputCaptureExtension.class)
 class HubMetersTest {
 
@@ -86,18 +86,18 @@ class HubMetersTest {
             .sum();
     }
 
-    /** Sum over all members; not all have met every type of child. */
+    /** Sum over all members, skipping those that do not have the meter yet. */
     private double sum(String name, String... labels) {
         return sum(this.members, name, labels);
     }
 
     @Test
-    void everyMeterTellsOfStartsCrashesCallsAMoveAndASplit(CapturedOutput log) {
+    void metersReflectStartsCrashesCallsMoveAndPartition(CapturedOutput log) {
         start("processhub.partition-tolerance.strategy=static-quorum",
                 "processhub.partition-tolerance.static-quorum.quorum-size=2", "processhub.migration.strategy=hot-swap",
                 "processhub.migration.hot-swap.handover=true", "processhub.max-state-size=1KB",
-                // a member that misses its lease starts its children once more, and they
-                // are counted
+                // Use a long lease: a member that misses a renewal restarts its children,
+                // which would distort the counts.
                 "processhub.lease-duration=2500ms");
         eventually(() -> assertThat(sum("processhub_quorum", "hub=\"default\"")).isEqualTo(3));
         startChildren();
@@ -123,14 +123,16 @@ class HubMetersTest {
         heal();
         drain();
         hub().resetClusterSize(2);
-        theLogTellsOfThem(log);
+        assertEventsAreLogged(log);
         Scrape scrape = Scrape.of(this.members.getFirst());
         assertThat(scrape.text()).doesNotContain("key-");
         assertThat(scrape.meters().stream().map(HubMetersTest::documented).collect(Collectors.toSet()))
             .isEqualTo(DOCUMENTED);
     }
 
-    /** Prometheus adds units and kinds to the names of meters. */
+    /**
+     * Return the documented name of a meter, without Prometheus's unit and type suffixes.
+     */
     private static String documented(String name) {
         return DOCUMENTED.stream()
             .filter((meter) -> name.matches(meter + "(_active)?(_seconds|_bytes)?(_total|_count|_sum|_max|_bucket)?"))
@@ -138,7 +140,7 @@ class HubMetersTest {
             .orElse(name);
     }
 
-    /** First column of the table of meters. */
+    /** Return the names in the first column of the documented table of meters. */
     private static Set<String> documented() {
         try {
             return Files.readAllLines(Path.of("..", "docs", "operations.md"))
@@ -181,7 +183,7 @@ class HubMetersTest {
             assertThat(sum("processhub_handover_size_bytes_total")).isEqualTo("\"ab\"".length());
             assertThat(sum("processhub_message_send_seconds_count", "error=\"none\"")).isEqualTo(2);
             assertThat(sum("processhub_message_handle_seconds_count", "type=\"keeper\"")).isEqualTo(2);
-            assertThat(sum("processhub_checkpoints_total", "outcome=\"written\"")).as("at two starts, and for the move")
+            assertThat(sum("processhub_checkpoints_total", "outcome=\"written\"")).as("one for each of two starts, and one for the move")
                 .isEqualTo(3);
         });
         assertThat(sum("processhub_handover_total")).isEqualTo(1);
@@ -205,10 +207,11 @@ class HubMetersTest {
     private void refuseAMove() {
         startKeeper("key-heavy", "x".repeat(2000));
         eventually(() -> {
-            // answered at once if the member that is asked has yet to hear of the child
+            // Retry, because the move fails immediately if this member does not know the
+            // child yet.
             hub().move("key-heavy", elsewhere("key-heavy"));
             assertThat(sum("processhub_handover_total", "outcome=\"refused\"")).isPositive();
-            assertThat(sum("processhub_checkpoints_total", "outcome=\"refused\"")).as("the child tries to keep it, too")
+            assertThat(sum("processhub_checkpoints_total", "outcome=\"refused\"")).as("the child also tries to checkpoint the state")
                 .isPositive();
         });
         hub().stop("key-heavy").join().orThrow();
@@ -224,7 +227,7 @@ class HubMetersTest {
             assertThat(minority.sum("processhub_quorum")).isZero();
             assertThat(minority.sum("processhub_lease_remaining_seconds")).isZero();
             assertThat(minority.sum("processhub_children")).isZero();
-            assertThat(alone().hub().children(Scope.LOCAL)).as("nor is any said to run")
+            assertThat(alone().hub().children(Scope.LOCAL)).as("local children, none reported as running")
                 .hasSize((int) taken)
                 .noneMatch((row) -> states(alone(), row).contains(Claim.State.RUNNING));
             assertThat(sum(others(), "processhub_members")).isEqualTo(4);
@@ -234,11 +237,11 @@ class HubMetersTest {
         });
     }
 
-    /** All that somebody has who was not there. */
-    private void theLogTellsOfThem(CapturedOutput log) {
+    /** The log is the only record that an operator has after an incident. */
+    private void assertEventsAreLogged(CapturedOutput log) {
         MemberId alone = alone().hub().localMember().id();
         assertThat(log.getOut()).containsPattern("Quorum lost: .* or are removed: [1-9]\\d* \\[.*key-");
-        // moves are told together, a moment later
+        // Moves are logged in batches, after a short delay.
         await().atMost(Duration.ofSeconds(30))
             .untilAsserted(() -> assertThat(log).contains("Child key-doomed is parked", "move child key-kept to ",
                     ": Quorum reached: ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
@@ -267,7 +270,7 @@ class HubMetersTest {
         assertThat(sum("processhub_conflicts_total")).as("nothing ran twice").isZero();
     }
 
-    /** It runs on without a hub: no reason for an alarm. */
+    /** The application keeps running without a hub, which must not trigger alerts. */
     private void drain() {
         alone().hub().drain().join();
         eventually(() -> {
@@ -282,10 +285,10 @@ class HubMetersTest {
 
     @Tag("long")
     @Test
-    void whatRanOnBothSidesOfASplitIsCountedAsAConflictAndRepairsAreCounted() {
+    void duplicatesAfterPartitionCountAsConflictsAndRepairsAreCounted() {
         start("processhub.synchronization.pubsub.sync-interval=1s");
         startChildren();
-        assertThat(Scrape.of(alone()).sum("processhub_lease_remaining_seconds")).as("nobody needs one").isNaN();
+        assertThat(Scrape.of(alone()).sum("processhub_lease_remaining_seconds")).as("divergence uses no lease").isNaN();
         others().forEach((member) -> member.cut(alone()));
         eventually(() -> {
             assertThat(sum(List.of(alone()), "processhub_children", RUNNING)).isEqualTo(IDLE);
@@ -294,10 +297,11 @@ class HubMetersTest {
         assertThat(sum("processhub_conflicts_total")).isZero();
         others().forEach((member) -> member.mend(alone()));
         eventually(() -> {
-            assertThat(sum("processhub_conflicts_total")).as("some go back in order before they are found to run twice")
+            assertThat(sum("processhub_conflicts_total")).as("some children migrate back before the duplicate is detected")
                 .isBetween(IDLE / 2.0, (double) IDLE);
             assertThat(sum("processhub_children", RUNNING)).isEqualTo(IDLE);
-            // what is written anyway needs no repair
+            // Wait for pending writes, because a record that is about to be written needs
+            // no repair.
             assertThat(this.members).noneMatch((member) -> member.hub().isLocked());
         });
         double before = sum("processhub_registry_repairs_total");

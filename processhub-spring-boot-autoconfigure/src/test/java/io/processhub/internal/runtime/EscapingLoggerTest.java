@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 class EscapingLoggerTest {
 
     @Test
-    void anExceptionNeedsNoWords() {
+    void messageMayBeNull() {
         assertThatNoException().isThrownBy(
                 () -> EscapingLogger.of(EscapingLoggerTest.class).info((String) null, new IllegalStateException()));
     }
 
     @Test
-    void itLeavesWhoSaysItAndWhatIsHarmlessAsItIs() {
+    void preservesCallerDataAndHarmlessContent() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>() {
 
             @Override

@@ -12,7 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
-/** A store in this JVM that may be told to keep its answers, or to fail. */
+/** An in-memory {@link StateStore} whose operations can be delayed or made to fail. */
 public final class MemoryStateStore implements StateStore {
 
     private final Map<ChildKey, StoredState> states = new HashMap<>();
@@ -27,12 +27,12 @@ public final class MemoryStateStore implements StateStore {
 
     private int opens;
 
-    /** Carries out nothing from now on until it is released. */
+    /** Queue all further operations until {@link #release()} is called. */
     public synchronized void hold() {
         this.holding = true;
     }
 
-    /** Carries out what comes from now on; what it holds it goes on to hold. */
+    /** Execute new operations again, but leave the queued ones pending. */
     public synchronized void goOn() {
         this.holding = false;
     }
@@ -48,17 +48,17 @@ public final class MemoryStateStore implements StateStore {
         this.failing = failing;
     }
 
-    /** How often somebody wanted to save. */
+    /** Return the number of save attempts. */
     public synchronized int saves() {
         return this.saves;
     }
 
-    /** How often somebody wanted to open. */
+    /** Return the number of open attempts. */
     public synchronized int opens() {
         return this.opens;
     }
 
-    /** Somebody else has written, whatever is kept back here. */
+    /** Simulate a write by another member, bypassing any queued operations. */
     public synchronized void write(ChildKey key, StoredState state) {
         this.states.put(key, state);
     }

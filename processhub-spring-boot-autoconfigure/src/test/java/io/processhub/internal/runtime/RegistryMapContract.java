@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What every {@link RegistryMap} does. A row that is null where it should not be shows in
- * the assertions.
+ * Contract tests for every {@link RegistryMap}. Null checking is off because the
+ * assertions detect unexpected {@code null} records.
  */
 @NullUnmarked
 public abstract class RegistryMapContract {
@@ -39,10 +39,9 @@ public abstract class RegistryMapContract {
 
     private List<? extends RegistryMap> maps = List.of();
 
-    /** The same empty map as each of its nodes sees it, new for each test. */
+    /** Create an empty map for one test, and return each node's handle to it. */
     protected abstract List<? extends RegistryMap> newMap() throws Exception;
 
-    /** Waits for an answer. */
     protected <T> T await(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
@@ -53,7 +52,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aCreatedRowIsSeenFromEveryNode() throws Exception {
+    void createdRecordIsVisibleFromEveryNode() throws Exception {
         List<ChildRecord> created = apply(0, create("a", 7));
         assertThat(created.getFirst().startId()).isEqualTo(7);
         assertThat(created.getFirst().claims()).hasSize(1);
@@ -63,7 +62,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void answersStandInTheOrderOfTheCommandsAndMissingRowsAreNull() throws Exception {
+    void resultsFollowCommandOrderAndMissingRecordsAreNull() throws Exception {
         apply(0, create("b", 1), create("d", 2));
         List<ChildRecord> rows = apply(0, remove("d"), remove("c"), remove("b"), remove("a"));
         assertThat(rows).extracting((row) -> (row == null) ? null : row.key().value())
@@ -71,7 +70,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void noCommandsHaveNoAnswers() throws Exception {
+    void emptyBatchReturnsNoResults() throws Exception {
         assertThat(apply(0)).isEmpty();
     }
 
@@ -101,7 +100,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aRowGoesThroughItsWholeLife() throws Exception {
+    void recordPassesThroughItsWholeLifecycle() throws Exception {
         ChildRecord created = apply(0, create("a", 1)).getFirst();
         ChildRecord moved = apply(0, new RegistryCommand.Transfer(created.key(), MEMBER, created.epoch(), OTHER, 0))
             .getFirst();
@@ -123,7 +122,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aScanFindsRowsThatTheViewLacksOrHasInAnOlderState() throws Exception {
+    void scanFindsRecordsMissingOrOutdatedInView() throws Exception {
         List<ChildRecord> rows = apply(0, create("a", 1), create("b", 2), create("c", 3));
         RegistryView view = viewOf(rows.subList(0, 2));
         ChildRecord changed = apply(0, remove("b")).getFirst();
@@ -132,7 +131,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aScanFindsRowsThatTheMapLacksOrHasInAnOlderState() throws Exception {
+    void scanFindsRecordsMissingOrOutdatedInMap() throws Exception {
         List<ChildRecord> rows = apply(0, create("a", 1), create("b", 2));
         ChildRecord newer = new RegistryCommand.Remove(rows.get(1).key(), 5).apply(rows.get(1));
         ChildRecord lost = create("lost", 3).apply(null);
@@ -144,7 +143,7 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aScanFindsTombstonesThatHaveServedTheirTime() throws Exception {
+    void scanFindsExpiredTombstones() throws Exception {
         List<ChildRecord> rows = apply(0, create("old", 1), create("held", 2), create("young", 3));
         ChildRecord old = complete(rows.get(0), 10);
         ChildRecord held = apply(0, new RegistryCommand.Remove(rows.get(1).key(), 10)).getFirst();
@@ -154,16 +153,16 @@ public abstract class RegistryMapContract {
     }
 
     @Test
-    void aScanSparesAViewTombstonesThatHaveServedTheirTime() throws Exception {
+    void scanDoesNotAddExpiredTombstonesToView() throws Exception {
         ChildRecord old = complete(apply(0, create("old", 1)).getFirst(), 10);
         CoordinatorInput.Scanned scanned = scanAll(new RegistryView(), LONG_AGO);
         assertThat(scanned.newer()).isEmpty();
         assertThat(scanned.expired()).containsExactly(old);
     }
 
-    /** Else the view would bring the child back once the tombstone is gone. */
+    /** Otherwise the view would restore the child after the tombstone is purged. */
     @Test
-    void aScanTellsOfAnOldTombstoneIfTheViewStillHasTheLiveRow() throws Exception {
+    void scanReturnsExpiredTombstoneIfViewStillHasLiveRecord() throws Exception {
         ChildRecord live = apply(0, create("a", 1)).getFirst();
         RegistryView view = viewOf(List.of(live));
         ChildRecord tombstone = complete(live, 10);
@@ -180,7 +179,7 @@ public abstract class RegistryMapContract {
         return await(this.maps.get(node).apply(List.of(commands)));
     }
 
-    /** What the scans of all nodes find together. */
+    /** Scan on every node and combine the results. */
     private CoordinatorInput.Scanned scanAll(RegistryView view, Instant expiredBefore) throws Exception {
         List<ChildRecord> newer = new ArrayList<>();
         List<ChildKey> behind = new ArrayList<>();

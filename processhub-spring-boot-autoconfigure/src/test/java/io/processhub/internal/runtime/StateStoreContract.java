@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What every {@link StateStore} does. */
+/** Contract tests for every {@link StateStore}. */
 @NullUnmarked
 public abstract class StateStoreContract {
 
@@ -27,10 +27,9 @@ public abstract class StateStoreContract {
 
     private List<? extends StateStore> stores = List.of();
 
-    /** The same empty store as each of its nodes sees it, new for each test. */
+    /** Create an empty store for one test, and return each node's handle to it. */
     protected abstract List<? extends StateStore> newStore() throws Exception;
 
-    /** Waits for an answer. */
     protected static <T> T await(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
@@ -57,7 +56,7 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void whatIsOpenedFirstIsEmpty() throws Exception {
+    void firstOpenReturnsEmptyState() throws Exception {
         StoredState opened = await(first().open(CLAIM));
         assertThat(opened.epoch()).isEqualTo(100);
         assertThat(opened.startId()).isEqualTo(7);
@@ -66,7 +65,7 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void aLaterClaimReadsFromEveryNodeWhatWasSavedLast() throws Exception {
+    void newerClaimReadsLastSavedStateFromAnyNode() throws Exception {
         await(first().open(CLAIM));
         assertThat(await(first().save(CLAIM, 1, bytes(1, 2)))).isEqualTo(new Stamp(100, 1));
         assertThat(await(first().save(CLAIM, 2, bytes(3)))).isEqualTo(new Stamp(100, 2));
@@ -84,7 +83,7 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void anEarlierClaimIsShutOutFromTheMomentALaterOneOpens() throws Exception {
+    void olderClaimIsFencedOnceNewerClaimOpens() throws Exception {
         await(first().open(CLAIM));
         await(first().save(CLAIM, 1, bytes(1)));
         await(last().open(LATER));
@@ -94,14 +93,14 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void aLaterClaimThatHasNotSavedAnythingShutsOutTheEarlierOneAllTheSame() throws Exception {
+    void newerClaimFencesOlderOneEvenWithoutSaving() throws Exception {
         await(last().open(LATER));
         assertThat(await(first().save(CLAIM, 9, bytes(9)))).isEqualTo(new Stamp(101, 0));
         assertThat(await(last().open(LATER)).bytes()).isNull();
     }
 
     @Test
-    void whatArrivesLateDoesNotReplaceANewerVersion() throws Exception {
+    void lateWriteDoesNotReplaceNewerVersion() throws Exception {
         await(first().open(CLAIM));
         await(first().save(CLAIM, 2, bytes(2)));
         assertThat(await(first().save(CLAIM, 1, bytes(1)))).isEqualTo(new Stamp(100, 2));
@@ -109,7 +108,7 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void aChildThatWasStartedAnewDoesNotInherit() throws Exception {
+    void newStartDoesNotInheritState() throws Exception {
         await(first().open(CLAIM));
         await(first().save(CLAIM, 1, bytes(1)));
         StoredState opened = await(last().open(ANEW));
@@ -120,20 +119,20 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void whatNobodyHasOpenedMayBeSaved() throws Exception {
+    void stateCanBeSavedWithoutOpening() throws Exception {
         assertThat(await(first().save(CLAIM, 5, bytes(5)))).isEqualTo(new Stamp(100, 5));
         assertThat(await(last().open(LATER)).bytes()).containsExactly(5);
     }
 
     @Test
-    void whatIsForgottenIsGone() throws Exception {
+    void deletedStateIsNotReturned() throws Exception {
         await(first().save(CLAIM, 1, bytes(1)));
         await(last().forget(KEY, 100));
         assertThat(await(first().open(LATER)).bytes()).isNull();
     }
 
     @Test
-    void whatALaterClaimHasIsNotForgotten() throws Exception {
+    void stateOfNewerClaimIsNotDeleted() throws Exception {
         await(first().save(CLAIM, 1, bytes(1)));
         await(first().open(LATER));
         await(last().forget(KEY, 100));
@@ -141,7 +140,7 @@ public abstract class StateStoreContract {
     }
 
     @Test
-    void aMegabyteComesBackAsItWas() throws Exception {
+    void megabyteStateSurvivesRoundTrip() throws Exception {
         byte[] large = new byte[1 << 20];
         for (int i = 0; i < large.length; i++) {
             large[i] = (byte) (i * 31);

@@ -15,12 +15,12 @@ class SuggestionTest {
     @ParameterizedTest
     @CsvSource({ "consistant-hashing, consistent-hashing", "ConsistentHashing, consistent-hashing",
             "cold_swap, cold-swap", "hotswap, hot-swap" })
-    void aSlipOfThePenIsRecognized(String given, String meant) {
+    void typoIsRecognized(String given, String meant) {
         assertThat(Suggestion.didYouMean(given, KNOWN)).isEqualTo("; did you mean '" + meant + "'?");
     }
 
     @Test
-    void whatIsLikeNothingSuggestsNothing() {
+    void nothingIsSuggestedWithoutSimilarName() {
         assertThat(Suggestion.didYouMean("raft", KNOWN)).isEmpty();
         assertThat(Suggestion.didYouMean("", KNOWN)).isEmpty();
         assertThat(Suggestion.didYouMean("cold-swap", List.of())).isEmpty();

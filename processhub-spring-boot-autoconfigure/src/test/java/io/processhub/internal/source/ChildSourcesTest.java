@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Sources on real members. A set stands for the table. */
+/** Tests child sources on real members. A set stands in for the database table. */
 @ExtendWith(OutputCaptureExtension.class)
 class ChildSourcesTest {
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What follows from what a source says, and from what has happened meanwhile. */
+/** Tests the changes derived from a poll result and from concurrent registry updates. */
 class DifferenceTest {
 
     private static final PollPermission FULL = () -> true;
@@ -53,7 +53,7 @@ class DifferenceTest {
     }
 
     @Test
-    void whatIsMissingStartsWhatDiffersChangesAndWhatIsNotNamedStops() {
+    void newChildrenStartChangedOnesUpdateAndUnlistedOnesStop() {
         runs(spec("same"));
         runs(spec("changed"));
         runs(spec("gone"));
@@ -66,7 +66,7 @@ class DifferenceTest {
     }
 
     @Test
-    void whatHasHappenedSinceItWasAskedIsLeftAlone() {
+    void childrenChangedDuringPollAreLeftAlone() {
         runs(spec("changed"));
         runs(spec("again"));
         this.now.put(ChildKey.of("changed"), row(spec("changed").tag("by hand"), 1, 7));
@@ -79,7 +79,7 @@ class DifferenceTest {
     }
 
     @Test
-    void childrenOfOtherSourcesStayTheirsAndThoseOfNobodyAreTakenIn() {
+    void childrenOfOtherSourcesAreRejectedAndUnownedOnesAdopted() {
         ChildSpec free = ChildSpec.of("free", "worker", Json.NULL);
         this.now.put(free.key(), row(free, 1, 0));
         this.now.put(ChildKey.of("taken"), row(spec("taken").metadata(ChildSource.METADATA, "other"), 1, 0));

@@ -21,13 +21,13 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The loop of the configuration, on a real hub; it asks only when it is woken. */
+/** Tests the loop for configured children on a real hub. It polls only when woken. */
 class SourceLoopTest {
 
     private final AtomicInteger asked = new AtomicInteger();
 
     @Test
-    void aChildThatHasGotAnotherTypeStaysStoppedWhenItIsStopped() {
+    void retypedChildStaysStoppedAfterManualStop() {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
             .properties("spring.main.web-application-type=none")
             .start(1)) {
@@ -40,7 +40,7 @@ class SourceLoopTest {
                 await().until(() -> hub.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
                 cluster.awaitRunning("listed");
                 hub.stop("listed").join().orThrow();
-                // the first round is over when the second one begins
+                // The first poll has been applied by the time the second begins.
                 ask(loop);
                 ask(loop);
                 assertThat(hub.find("listed")).isEmpty();

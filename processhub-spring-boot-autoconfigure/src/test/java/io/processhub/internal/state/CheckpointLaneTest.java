@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** States of one child on their way to the store. */
+/** Tests how the checkpoints of one child are written to the store. */
 class CheckpointLaneTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -59,7 +59,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whileOneIsOnItsWayOnlyTheNewestOfTheOthersIsKept() throws Exception {
+    void onlyNewestCheckpointIsQueuedWhileWriteIsInFlight() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(0));
@@ -75,7 +75,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whatFailsIsTriedAgain() throws Exception {
+    void failedWriteIsRetried() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.fail(true);
         lane.put(state(1));
@@ -87,7 +87,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whatIsNotWrittenInTimeWaitsForTheNextIncarnationUnderTheSameClaim() throws Exception {
+    void unwrittenCheckpointPassesToNextIncarnationOfSameClaim() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
@@ -102,7 +102,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aLaterClaimDoesNotBeginWithWhatAnEarlierOneLeft() throws Exception {
+    void newerClaimDoesNotInheritUnwrittenCheckpoint() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
@@ -113,7 +113,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whoeverMayNotActWritesNothing() throws Exception {
+    void inactiveChildWritesNothing() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.allowed.set(false);
         lane.put(state(1));
@@ -122,7 +122,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aLaterClaimShutsOutTheEarlierOneWhichHearsOfItOnce() throws Exception {
+    void newerClaimFencesOlderOneWhichIsNotifiedOnce() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         begin(new StateClaim(CLAIM.key(), 7, 101));
         lane.put(state(1));
@@ -145,7 +145,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aStateThatMustBeThereIsAwaited() throws Exception {
+    void putAndAwaitWaitsForWrite() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
         assertThat(stored()).isEqualTo("1");
@@ -154,7 +154,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aStateThatIsAwaitedIsTriedAgainToo() throws Exception {
+    void putAndAwaitRetriesFailedWrite() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.fail(true);
         AtomicBoolean written = new AtomicBoolean();
@@ -174,7 +174,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whatIsKeptWhileAnotherOneIsAwaitedIsWrittenAfterIt() throws Exception {
+    void checkpointIsWrittenAfterPendingAwaitedWrite() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.hold();
         assertThat(lane.putAndAwait(state(1), SHORT)).isFalse();
@@ -186,7 +186,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void notManyAreOnTheirWayAtTheSameTime() {
+    void concurrentWritesAreLimited() {
         this.store.hold();
         for (int i = 0; i < 500; i++) {
             StateClaim claim = new StateClaim(ChildKey.of("k" + i), 7, 100);
@@ -200,7 +200,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aStateThatSomebodyWaitsForDoesNotWaitBehindManyThatGetNoAnswer() throws Exception {
+    void awaitedWriteBypassesStalledWrites() throws Exception {
         List<CheckpointLane> far = IntStream.range(0, 2 * Checkpoints.MOST_AT_ONCE)
             .mapToObj((i) -> begin(new StateClaim(ChildKey.of("far" + i), 7, 100)))
             .toList();
@@ -224,7 +224,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void whatIsWrittenAfterTheNextIncarnationHasReadTheStoreIsGivenToItAllTheSame() throws Exception {
+    void nextIncarnationReceivesCheckpointWrittenAfterItReadStore() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         long read = this.store.open(CLAIM).toCompletableFuture().join().version();
         assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
@@ -233,7 +233,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void anInterruptDoesNotCostTheLastState() throws Exception {
+    void interruptDoesNotLoseFinalCheckpoint() throws Exception {
         CheckpointLane lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
@@ -250,7 +250,7 @@ class CheckpointLaneTest {
     }
 
     @Test
-    void aWriterThatFailsLeavesTheNextStateToAnotherOne() {
+    void nextCheckpointIsWrittenAfterWriterDies() {
         CheckpointLane lane = begin(CLAIM);
         AtomicInteger asked = new AtomicInteger();
         lane.begin(0, () -> {
@@ -260,7 +260,7 @@ class CheckpointLaneTest {
             return true;
         }, this::refused);
         lane.put(state(1));
-        // the writer fails by itself, now or while this thread waits
+        // The writer thread throws, either now or while this thread waits.
         ConditionFactory patient = await().dontCatchUncaughtExceptions();
         patient.until(() -> asked.get() == 1);
         patient.until(() -> {

@@ -22,14 +22,14 @@ import static io.processhub.internal.type.CommonTypes.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** How arguments are bound to a child type, and which are refused. */
+/** Tests how arguments are bound to a child type, and which are rejected. */
 class ChildArgumentsTest {
 
     private static final Feed.Args ARGS = new Feed.Args("EURUSD", Duration.ofMillis(250), Side.BID,
             ZonedDateTime.parse("2026-01-02T03:04:05+01:00[Europe/Berlin]"), List.of(new Feed.Level(1, "a")));
 
     @Test
-    void argumentsOfTheTypeSurviveTheJourney() throws Exception {
+    void typedArgumentsSurviveRoundTrip() throws Exception {
         SpringChildTypes types = types(Feed.class);
         ChildSpec spec = ChildSpec.of("a", Feed.class, ARGS);
         assertThat(types.create(spec.args(types.encode(spec))).args()).isEqualTo(ARGS);
@@ -84,7 +84,7 @@ class ChildArgumentsTest {
                     null                                                | none (expected: an object with symbol, poll, side, at, levels)
                     {"symbol":                                          | {"symbol": (expected: JSON; Unexpected end-of-input within/between Object entries)
                     """)
-    void argumentsThatDoNotFitAreRefusedBySayingWhich(String json, String message) {
+    void invalidArgumentsAreRejectedWithPropertyName(String json, String message) {
         SpringChildTypes types = types(Feed.class);
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", new Json(json))))
@@ -92,7 +92,7 @@ class ChildArgumentsTest {
     }
 
     @Test
-    void objectsThatJsonCannotCarryAreRefused() {
+    void unserializableOrMismatchedObjectsAreRejected() {
         SpringChildTypes types = types(Feed.class);
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", new Endless())))
@@ -103,7 +103,7 @@ class ChildArgumentsTest {
     }
 
     @Test
-    void whatANewerVersionAddedIsIgnoredWhenAnIncarnationIsBuilt() throws Exception {
+    void unknownPropertiesAreIgnoredWhenChildIsCreated() throws Exception {
         Json newer = new Json("{\"symbol\": \"A\", \"poll\": \"PT1S\", \"added\": true}");
         assertThat(types(Feed.class).create(ChildSpec.of("a", "feed", newer)).args())
             .isEqualTo(new Feed.Args("A", Duration.ofSeconds(1), null, null, null));

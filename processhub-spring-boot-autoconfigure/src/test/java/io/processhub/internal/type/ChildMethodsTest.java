@@ -14,7 +14,7 @@ class ChildMethodsTest {
     private final ChildMethods methods = ChildMethods.of(ResolvableType.forClass(Gauge.class));
 
     @Test
-    void aChildIsCalledByItsInterfacesAndByThoseThatTheyExtend() throws Exception {
+    void methodsAreFoundThroughInterfacesAndSuperinterfaces() throws Exception {
         for (Class<?> api : new Class<?>[] { Meter.class, Readout.class }) {
             ChildMethods.Target target = this.methods.find(ChildMethods.id(api, api.getMethod("read")));
             assertThat(target).as("%s", api).isNotNull();
@@ -22,7 +22,7 @@ class ChildMethodsTest {
     }
 
     @Test
-    void aReceiverMayStandBehindAnotherInterface() {
+    void messageReceiverMayBeInheritedThroughInterface() {
         assertThat(this.methods.find(ChildMethods.RECEIVE)).isNotNull()
             .satisfies((target) -> assertThat(target.types()).containsExactly(String.class));
     }

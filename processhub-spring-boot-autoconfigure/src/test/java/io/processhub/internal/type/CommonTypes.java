@@ -45,7 +45,7 @@ final class CommonTypes {
                 }
             }
 
-            /** Computed, and written to JSON as if it were a property. */
+            /** A computed value that Jackson serializes as if it were a property. */
             public boolean isFast() {
                 return this.poll.toMillis() < 1000;
             }

@@ -33,7 +33,7 @@ import static io.processhub.internal.type.CommonTypes.types;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Which beans are child types, and how their incarnations are built. */
+/** Tests which beans are child types, and how their instances are created. */
 class SpringChildTypesTest {
 
     @Test
@@ -54,21 +54,21 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void aFunctionOfABeanMethodIsATypeToo() throws Exception {
+    void lambdaFromBeanMethodIsChildType() throws Exception {
         SpringChildTypes types = types(Functions.class);
         assertThat(types.names()).containsExactly("level", "nothing");
         ChildTypes.Instance one = types.create(ChildSpec.of("a", "level", new Json("{\"n\": 1, \"name\": \"x\"}")));
         assertThat(one.args()).isEqualTo(new Feed.Level(1, "x"));
         assertThat(types.create(ChildSpec.of("b", "level", new Feed.Level(2, "y"))).process())
             .isNotSameAs(one.process());
-        assertThat(types.hasState("level")).as("as far as is known").isTrue();
+        assertThat(types.hasState("level")).as("a lambda's type may have state").isTrue();
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "nothing", 1)))
             .withMessage("1 (expected: none)");
     }
 
     @Test
-    void unknownTypesAreRefusedWithThoseThereAre() {
+    void unknownTypeIsRejectedWithListOfKnownTypes() {
         assertThatExceptionOfType(ChildTypes.UnknownTypeException.class)
             .isThrownBy(() -> types(Feed.class, Idle.class).encode(ChildSpec.of("a", "fed", null)))
             .withMessage("child type: fed (expected: one of [feed, idle]; did you mean 'feed'?)");
@@ -89,7 +89,7 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void aChildIsOfItsOwnClassAlsoWhenSpringKnowsItsProxyAlready() {
+    void childTypeIsTargetClassEvenIfBeanIsProxied() {
         try (var context = new AnnotationConfigApplicationContext()) {
             BeanNameAutoProxyCreator proxies = new BeanNameAutoProxyCreator();
             proxies.setBeanNames("proxied");
@@ -105,7 +105,7 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void twoTypesOfOneNameAreRefusedByNamingBoth() {
+    void duplicateTypeNameIsRejectedNamingBothClasses() {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(Feed.class, OtherFeed.class))
             .withMessageContaining("Two child types have the name 'feed'")
             .withMessageContaining(Feed.class.getName())
@@ -113,7 +113,7 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void typesThatCannotBeUsedAreRefused() {
+    void invalidTypesAreRejected() {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(SingletonFeed.class))
             .withMessageContaining("bean 'shared' of " + Shared.class.getName() + " has the scope 'singleton'");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(NoProcess.class))
@@ -123,19 +123,19 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void anAnnotationOfTheApplicationMayStandForOurs() throws Exception {
+    void composedAnnotationIsSupported() throws Exception {
         assertThat(types(Composed.class).names()).containsExactly("composed");
         assertThat(ChildSpec.of("a", Composed.class).type()).isEqualTo("composed");
     }
 
     @Test
-    void aClassWithSeveralConstructorsMustSayWhichOneCounts() {
+    void ambiguousConstructorsAreRejected() {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(Undecided.class))
             .withMessageContaining(Undecided.class.getName() + " has several constructors");
     }
 
     @Test
-    void typesInAContextAboveTheOneOfTheHubWork() throws Exception {
+    void typesInParentContextAreSupported() throws Exception {
         try (var parent = new AnnotationConfigApplicationContext(Named.class, Idle.class);
                 var hub = new AnnotationConfigApplicationContext()) {
             hub.setParent(parent);
@@ -154,7 +154,7 @@ class SpringChildTypesTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void aTypeInAContextBelowTheOneOfTheHubIsReported(CapturedOutput output) {
+    void typeInChildContextIsReported(CapturedOutput output) {
         try (var hub = new AnnotationConfigApplicationContext(); var child = new AnnotationConfigApplicationContext()) {
             hub.register(Feed.class);
             hub.registerBean(SpringChildTypes.class, () -> new SpringChildTypes(hub.getBeanFactory(), "default",
