@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member alone, whose strategy for quorums throws once it has one. */
+/** Tests a single member whose partition tolerance strategy throws. */
 class BrokenQuorumTest {
 
     private static final Member SELF = OneMember.A;
@@ -75,7 +75,7 @@ class BrokenQuorumTest {
 
     }
 
-    /** Time passes, and what the member sends to itself arrives. */
+    /** Advance time, and deliver the messages that the member sends to itself. */
     private void pass(Duration time) {
         Instant end = this.now.plus(time);
         while (this.now.isBefore(end)) {
@@ -98,7 +98,7 @@ class BrokenQuorumTest {
     }
 
     @Test
-    void aStartBeforeTheFirstQuorumIsAnsweredThoughTheStrategyThrows() {
+    void startBeforeTheFirstQuorumCompletesEvenIfTheStrategyThrows() {
         ChildSpec child = OneMember.spec(0);
         this.strategy.broken = true;
         this.coming.add(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(2)));
@@ -109,7 +109,7 @@ class BrokenQuorumTest {
     }
 
     @Test
-    void aStrategyThatThrowsIsReportedAndTheLeaseIsRenewedAllTheSame() {
+    void strategyFailureIsReportedAndTheLeaseIsStillRenewed() {
         this.coming.add(new CoordinatorInput.NodesChanged(SELF.node(), List.of(SELF.node())));
         pass(Duration.ofSeconds(10));
         assertThat(this.coordinator.quorum().held()).isTrue();

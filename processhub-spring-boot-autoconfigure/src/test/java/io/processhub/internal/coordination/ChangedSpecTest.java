@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What becomes of a child whose spec is changed while it runs. */
+/** Tests updating the spec of a running child. */
 class ChangedSpecTest {
 
     private static final ChildSpec CHILD = OneMember.spec(0);
@@ -37,7 +37,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void otherTagsNeedNoRestart() {
+    void changingTagsOrMetadataDoesNotRestartTheChild() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         assertThat(change(one, RENAMED).updated()).containsExactly(CHILD.key());
         assertThat(one.inMap(CHILD).spec()).isEqualTo(RENAMED);
@@ -46,7 +46,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void otherArgumentsTakeOneRestart() {
+    void changingArgumentsRestartsTheChildOnce() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         change(one, CHANGED);
         assertThat(one.endStopped()).hasSize(1);
@@ -61,7 +61,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void aChildHandsItsStateToItselfOrEndsIfItCannot() {
+    void restartAttemptsAHandoverAndFallsBackToAStop() {
         OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 20);
         ChildSpec changed = OneMember.ownedBy(OneMember.A, 20, OneMember.A, OneMember.B).getFirst().args(new Json("1"));
         change(one, changed);
@@ -76,7 +76,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void aParkedChildGetsAnotherTry() {
+    void updateRestartsAParkedChild() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         for (int start = 1; start <= 3; start++) {
             one.fails(CHILD, 10, start);
@@ -91,7 +91,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void whatDoesNotExistOrHasAnotherTypeIsNotChanged() {
+    void updateFailsForAnUnknownChildOrADifferentType() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         assertThat(change(one, OneMember.spec(1)).errors())
             .containsExactly(new ChildError.NotFound(OneMember.spec(1).key()));
@@ -101,7 +101,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void whoeverIsOutdoneByAFasterClockTriesAgain() {
+    void updateIsRetriedWhenTheStoredRevisionIsAheadOfTheLocalClock() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         long ahead = one.now().plusSeconds(100).toEpochMilli();
         one.inMap(changed(RENAMED, ahead, one.inMap(CHILD)));
@@ -115,7 +115,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void aChangeThatComesLateDoesNotUndoTheNextOne() {
+    void lateUpdateDoesNotOverwriteANewerOne() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
         RegistryCommand late = one.take(Effect.CallMap.class).getFirst().commands().getFirst();
@@ -125,7 +125,7 @@ class ChangedSpecTest {
     }
 
     @Test
-    void anAnswerThatIsLostIsAwaitedNoLongerThanWanted() {
+    void updateTimesOutWhenTheMapResponseIsLost() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
         one.hear(new CoordinatorInput.MapFailed(one.take(Effect.CallMap.class).getFirst().call(), "no answer"));

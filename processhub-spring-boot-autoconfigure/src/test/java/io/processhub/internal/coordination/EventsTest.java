@@ -27,7 +27,7 @@ import static io.processhub.internal.coordination.OneMember.ownedBy;
 import static io.processhub.internal.coordination.OneMember.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member tells those who want to hear of what happens. */
+/** Tests the events that a member publishes. */
 class EventsTest {
 
     private static <E extends ProcessHubEvent> List<E> told(OneMember one, Class<E> kind) {
@@ -40,7 +40,7 @@ class EventsTest {
     }
 
     @Test
-    void startsThatArePassedOnAreToldWithTheirOwner() {
+    void forwardedStartsArePublishedWithTheirOwner() {
         OneMember one = OneMember.withB();
         List<ChildSpec> ofB = ownedBy(B, 100, A, B);
         one.hear(new Message.StartChildren("node-z", 5, ofB, 0));
@@ -49,7 +49,7 @@ class EventsTest {
     }
 
     @Test
-    void membersThatComeAndGoAreTold() {
+    void joinsAndDeparturesArePublished() {
         OneMember one = OneMember.alone();
         one.all();
         one.join(B);
@@ -61,7 +61,7 @@ class EventsTest {
     }
 
     @Test
-    void aTakeoverIsToldAlsoIfTheClaimWasFreedFirst() {
+    void takeoverIsPublishedEvenIfTheClaimWasReleasedFirst() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1);
         one.nodes(A);
@@ -76,7 +76,7 @@ class EventsTest {
     }
 
     @Test
-    void aChildThatItsMemberGaveToNobodyHasMovedWhenSomebodyHasIt() {
+    void moveOfAReleasedChildIsPublishedWhenAnotherMemberClaimsIt() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1);
         Member heir = OneMember.member("c");
@@ -92,7 +92,7 @@ class EventsTest {
     }
 
     @Test
-    void aStandbyHasTakenOverAlsoIfTheActiveClaimWasFreedFirst() {
+    void promotionIsPublishedAsTakeoverEvenIfTheActiveClaimWasReleasedFirst() {
         OneMember one = OneMember.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         ChildRecord row = new ChildRecord(spec(0), 10, 1,
@@ -109,7 +109,7 @@ class EventsTest {
     }
 
     @Test
-    void aChildThatIsStartedAnewAfterItsClaimWasFreedHasNotMoved() {
+    void newStartAfterAReleasedClaimIsNotPublishedAsAMove() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1);
         one.learns(freed(one.inMap(spec(0))));
@@ -125,7 +125,7 @@ class EventsTest {
     }
 
     @Test
-    void whatIsAboutToHappenIsToldBeforeItDoes() {
+    void eventsPrecedeTheActionsThatTheyAnnounce() {
         OneMember one = OneMember.running(OneMember.alone(), 100);
         List<ChildKey> share = keys(ownedBy(B, 100, A, B));
         one.join(B);
@@ -151,7 +151,7 @@ class EventsTest {
     }
 
     @Test
-    void childrenThatHaveMovedAreToldTogether() {
+    void migratedChildrenArePublishedInBatches() {
         OneMember one = OneMember.running(OneMember.alone(), 100);
         List<ChildKey> share = keys(ownedBy(B, 100, A, B));
         one.join(B);
@@ -165,7 +165,7 @@ class EventsTest {
     }
 
     @Test
-    void aCopyThatIsStoppedIsToldWithTheClaimThatStays() {
+    void resolvedDuplicateIsPublishedWithTheSurvivingClaim() {
         OneMember one = OneMember.running(OneMember.withB(), 1);
         Claim kept = new Claim(B.id(), 11, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         one.learns(new ChildRecord(spec(0), 11, 2, List.of(kept), 7, 0));

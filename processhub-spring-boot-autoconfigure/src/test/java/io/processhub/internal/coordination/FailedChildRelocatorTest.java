@@ -22,7 +22,7 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static io.processhub.internal.coordination.OneMember.ownedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Children that cannot run where they belong. */
+/** Tests the relocation of children that fail on their owner. */
 class FailedChildRelocatorTest {
 
     private static final RestartPolicy RELOCATE = OneMember.TWO_RESTARTS
@@ -41,7 +41,7 @@ class FailedChildRelocatorTest {
         return new ChildRecord(spec, 10, 2, claims, 7, 0);
     }
 
-    /** Fails more often than it may. */
+    /** Fail the child until it exceeds its restart limit. */
     private static void failTooOften(OneMember one, ChildSpec spec) {
         one.hear(new CoordinatorInput.ChildUp(spec.key(), 10, 1));
         for (int incarnation = 1; incarnation <= 3; incarnation++) {
@@ -61,7 +61,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void oneThatWasMovedHereAndCannotBeStartedIsTriedByTheNextOwner() {
+    void migratedChildThatFailsToStartIsRelocatedToTheNextOwner() {
         OneMember one = OneMember.withB();
         one.learns(given(OURS, A));
         one.fails(OURS, 10, 1);
@@ -71,9 +71,11 @@ class FailedChildRelocatorTest {
         assertThat(one.localChildren()).isZero();
     }
 
-    /** Such as one of a type that the others, which are of an earlier version, lacked. */
+    /**
+     * For example, the previous member ran an older version that lacked the child's type.
+     */
     @Test
-    void oneThatWasParkedElsewhereGetsAnotherTryWhenItComesHere() {
+    void childParkedElsewhereIsStartedWhenItMigratesHere() {
         OneMember one = OneMember.withB();
         Claim parked = given(OURS, A).claims().getFirst().with(Claim.State.FAILED, 1, "child type: work");
         one.learns(new ChildRecord(OURS, 10, 2, List.of(parked), 7, 0));
@@ -84,7 +86,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void whereItIsAGuestItIsStartedAgainAndAgain() {
+    void pinnedChildIsRestartedLocally() {
         OneMember one = OneMember.withB();
         one.hear(new Message.MoveChild(THEIRS.key(), 9, A.id()));
         one.learns(given(THEIRS, A));
@@ -101,7 +103,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void oneThatThisMemberTookItselfIsStartedAgainHere() {
+    void takenOverChildIsRestartedLocally() {
         Member c = OneMember.member("c");
         OneMember one = OneMember.withB();
         one.hear(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), c.node())));
@@ -121,7 +123,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void oneThatFailsTooOftenIsTriedByTheNextOwnerIfItsPolicySaysSo() {
+    void childThatExceedsItsRestartLimitIsRelocatedIfItsPolicyAllows() {
         OneMember one = OneMember.withB();
         ChildSpec spec = OURS.restart(RELOCATE);
         one.learns(given(spec, A));
@@ -132,7 +134,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void itStaysDownWhereItIsAGuestOrNobodyElseIsThere() {
+    void childIsParkedIfItIsPinnedOrThereIsNoOtherMember() {
         OneMember guest = OneMember.withB();
         ChildSpec theirs = THEIRS.restart(RELOCATE);
         guest.hear(new Message.MoveChild(theirs.key(), 9, A.id()));
@@ -149,7 +151,7 @@ class FailedChildRelocatorTest {
     }
 
     @Test
-    void aReplicaThatStandsByTakesThePlaceOfAnActiveOneThatFailsTooOften() {
+    void standbyIsPromotedWhenTheActiveReplicaExceedsItsRestartLimit() {
         OneMember one = OneMember.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         ChildSpec spec = OURS.restart(RELOCATE);
@@ -161,9 +163,12 @@ class FailedChildRelocatorTest {
             .satisfies((claim) -> assertThat(claim.role()).isEqualTo(Role.PASSIVE));
     }
 
-    /** B fails as often, and does what a did. */
+    /**
+     * The child also exceeds its restart limit on b, which passes the active role back to
+     * a.
+     */
     @Test
-    void oneThatAlsoFailsWhereAReplicaStoodByStaysDownWhenItIsBack() {
+    void childIsParkedWhenItAlsoFailsOnTheStandbyAndReturns() {
         OneMember one = OneMember.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         ChildSpec spec = OURS.restart(RELOCATE);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Children that have found that they may not act, where nobody else has the child. */
+/** Tests children that are fenced although no other member has claimed them. */
 class FencedChildTest {
 
     private static final ChildKey KEY = OneMember.spec(0).key();
@@ -17,10 +17,10 @@ class FencedChildTest {
     private final OneMember one = OneMember.running(OneMember.alone(), 1);
 
     @Test
-    void anotherIncarnationTakesItsPlaceUnderTheSameClaim() {
+    void fencedChildIsRestartedUnderTheSameClaim() {
         this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
         assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
-        assertThat(this.one.take(Effect.StartChild.class)).as("before the old one has ended").isEmpty();
+        assertThat(this.one.take(Effect.StartChild.class)).as("before the old incarnation has exited").isEmpty();
         this.one.hear(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()
             .extracting(Effect.StartChild::claim)
@@ -29,12 +29,12 @@ class FencedChildTest {
     }
 
     @Test
-    void oneThatEndsByItselfMeanwhileIsFollowedByOneOnly() {
+    void fencedChildThatExitsByItselfIsRestartedOnlyOnce() {
         this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1),
                 new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
         this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
-        assertThat(this.one.take(Effect.StopChild.class)).as("news of the old one")
+        assertThat(this.one.take(Effect.StopChild.class)).as("stops after a stale notification")
             .allSatisfy((stop) -> assertThat(stop.incarnation()).isEqualTo(1));
     }
 

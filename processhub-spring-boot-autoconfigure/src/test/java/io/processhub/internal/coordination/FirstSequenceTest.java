@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.internal.coordination.OneMember.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Requests of a member that starts where another one has just ended. */
+/**
+ * Tests the request sequence numbers of a member that starts at the address of one that
+ * has just stopped.
+ */
 class FirstSequenceTest {
 
     private static final long FIRST = 1L << 40;
@@ -34,7 +37,10 @@ class FirstSequenceTest {
                     new MajorityQuorum(1, true), LeaseSettings.DEFAULT, RestartPolicy.DEFAULT),
             A, new RegistryView(), (kind) -> true, FIRST);
 
-    /** Hears what it says to itself; answers that. */
+    /**
+     * Process the inputs, and return the messages that the member sends to itself as new
+     * inputs.
+     */
     private List<CoordinatorInput> hear(List<CoordinatorInput> signals, Instant now) {
         List<CoordinatorInput> next = new ArrayList<>();
         for (Effect effect : this.coordinator.on(signals, now)) {
@@ -49,7 +55,7 @@ class FirstSequenceTest {
     }
 
     @Test
-    void noAnswerToTheOtherOneCanBeOneToThem() {
+    void sequenceNumbersDoNotOverlapWithThoseOfThePreviousMember() {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
         List<CoordinatorInput> signals = List.of(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node())));
         for (int i = 0; i < 200 && this.numbers.size() < 3; i++) {

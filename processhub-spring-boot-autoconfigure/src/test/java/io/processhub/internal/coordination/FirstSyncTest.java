@@ -15,7 +15,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member that comes to others is given what they know. */
+/** Tests how a joining member obtains its initial copy of the registry. */
 class FirstSyncTest {
 
     private static final Member C = OneMember.member("c");
@@ -33,14 +33,14 @@ class FirstSyncTest {
     }
 
     @Test
-    void whoeverIsAloneHasAllRows() {
+    void singleMemberIsSynchronizedImmediately() {
         assertThat(this.one.isInformed()).isFalse();
         this.one.nodes(A);
         assertThat(this.one.isInformed()).isTrue();
     }
 
     @Test
-    void membersThatComeTogetherHaveNothingToAskFor() {
+    void membersThatStartTogetherRequestNoSync() {
         this.one.nodes(A, B);
         assertThat(this.one.isInformed()).isFalse();
         this.one.hear(hello(B, false));
@@ -49,7 +49,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void aHelloMayComeBeforeTheNewsOfTheNodes() {
+    void helloMayArriveBeforeTheNodeList() {
         this.one.hear(hello(B, true));
         this.one.nodes(B, A);
         assertThat(this.one.isInformed()).isFalse();
@@ -57,7 +57,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void itAsksTheEldestThatHasThemOnceItKnowsAllMembers() {
+    void requestsSyncFromTheOldestSynchronizedMemberOnceAllMembersAreKnown() {
         this.one.nodes(B, C, A);
         this.one.hear(hello(C, true));
         assertThat(asked(C)).isZero();
@@ -69,7 +69,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void aNodeWithoutAMemberIsWaitedForOnlySoLong() {
+    void waitForANodeWithoutAMemberTimesOut() {
         this.one.nodes(B, C, A);
         this.one.hear(hello(B, true));
         assertThat(asked(B)).isZero();
@@ -78,26 +78,26 @@ class FirstSyncTest {
     }
 
     @Test
-    void whoeverDoesNotAnswerIsAskedAgainAfterTheOthersButNotForLong() {
+    void unansweredSyncIsRetriedWithEachMemberInTurnUntilItTimesOut() {
         this.one.nodes(B, C, A);
         this.one.hear(hello(B, true));
         this.one.hear(hello(C, true));
         assertThat(asked(B)).isEqualTo(1);
         this.one.tickAfter(Duration.ofSeconds(1));
-        assertThat(asked(C)).as("the rows may be on their way").isZero();
+        assertThat(asked(C)).as("the records may be in flight").isZero();
         this.one.tickAfter(Duration.ofSeconds(2));
         assertThat(asked(C)).isEqualTo(1);
         this.one.tickAfter(Duration.ofSeconds(3));
         assertThat(this.one.isInformed()).isFalse();
-        assertThat(asked(B)).as("its answer may have been lost").isEqualTo(1);
+        assertThat(asked(B)).as("the response may have been lost").isEqualTo(1);
         this.one.tickAfter(Duration.ofSeconds(5));
         assertThat(asked(C)).isEqualTo(1);
         this.one.tickAfter(Duration.ofSeconds(3));
-        assertThat(this.one.isInformed()).as("comparisons find what is missing").isTrue();
+        assertThat(this.one.isInformed()).as("periodic synchronization repairs the rest").isTrue();
     }
 
     @Test
-    void whoeverLeavesIsNotWaitedFor() {
+    void requestsSyncFromAnotherMemberWhenTheSourceLeaves() {
         this.one.nodes(B, C, A);
         this.one.hear(hello(B, true));
         this.one.hear(hello(C, true));
@@ -107,7 +107,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void itWaitsForTheHelloOfABusyMember() {
+    void waitsForTheHelloOfABusyMember() {
         this.one.nodes(B, A);
         this.one.tickAfter(HubSettings.RETRY_DELAY.multipliedBy(2));
         assertThat(this.one.isInformed()).isFalse();
@@ -116,7 +116,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void afterAMergeItAsksTheOthersAgain() {
+    void requestsSyncAgainAfterAMerge() {
         this.one.nodes(A);
         this.one.hear(new CoordinatorInput.NodesChanged("node-a-merged", List.of(B.node(), "node-a-merged")));
         assertThat(this.one.isInformed()).isFalse();
@@ -125,7 +125,7 @@ class FirstSyncTest {
     }
 
     @Test
-    void itGivesRowsToWhoeverAsksAndThenSaysSo() {
+    void respondsToASyncRequestWithRecordsAndAnEndMarker() {
         OneMember full = OneMember.running(OneMember.withB(new ColdSwap()), 10);
         full.hear(new Message.SyncRequest(B.node(), new RegistryView().digest()));
         List<Message> sent = full.sent(B, Message.class);

@@ -26,7 +26,10 @@ import static io.processhub.internal.coordination.OneMember.spec;
 import static io.processhub.internal.coordination.OneMember.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How the coordinator of one member answers the application, and other members. */
+/**
+ * Tests how a coordinator handles start and stop requests from the application and from
+ * other members.
+ */
 class HubCoordinatorCallsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -49,13 +52,13 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aStartIsAnsweredInTheOrderOfTheCallWhenAllOwnersHaveAnswered() {
+    void startCompletesInRequestOrderOnceAllOwnersHaveResponded() {
         OneMember one = OneMember.withB();
         one.hear(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT));
         one.deliverOwn();
         one.answerMap();
         one.deliverOwn();
-        assertThat(one.take(Effect.CompleteStart.class)).as("b has not answered").isEmpty();
+        assertThat(one.take(Effect.CompleteStart.class)).as("b has not responded").isEmpty();
         Claim claim = new Claim(B.id(), 20, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         List<ChildKey> ofB = keys(ownedBy(B, 100, A, B));
         one.hear(new Message.StartAnswer(1, ofB.stream().collect(Collectors.toMap((k) -> k, (k) -> claim)), List.of()));
@@ -63,11 +66,11 @@ class HubCoordinatorCallsTest {
         assertThat(result.errors()).isEmpty();
         assertThat(result.started().keySet()).containsExactlyElementsOf(keys(specs(100)));
         assertThat(result.members()).containsExactly(A.id(), B.id());
-        assertThat(one.view().size()).as("what the application is told, this member knows").isEqualTo(100);
+        assertThat(one.view().size()).as("the view contains every child in the result").isEqualTo(100);
     }
 
     @Test
-    void aRequestForChildrenOfAnotherOwnerIsPassedOnInOneMessage() {
+    void startForAnotherOwnerIsForwardedInOneMessage() {
         OneMember one = OneMember.withB();
         List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
         one.hear(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
@@ -77,7 +80,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aChildWhoseFirstOwnerHasDiedRightAfterItsStartIsTakenOverAndAnswered() {
+    void startTakesOverAChildWhoseFirstOwnerDiedRightAfterCreatingIt() {
         OneMember one = OneMember.withB();
         ChildSpec child = ownedBy(A, 10, A, B).getFirst();
         one.inMap(new ChildRecord(child, 10, 2, List.of(), 5, 0));
@@ -91,7 +94,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aRequestThatWasPassedOnTooOftenIsServed() {
+    void startIsHandledLocallyAfterTooManyForwards() {
         OneMember one = OneMember.withB();
         List<ChildSpec> ofB = ownedBy(B, 10, A, B);
         one.hear(new Message.StartChildren("node-z", 5, ofB, 3));
@@ -100,7 +103,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aThousandStartsNeedOneCallAndOneAnswer() {
+    void thousandStartsNeedOneMapCallAndOneResponse() {
         OneMember one = OneMember.alone();
         one.all();
         one.hear(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
@@ -115,7 +118,7 @@ class HubCoordinatorCallsTest {
             .map((start) -> new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), 1))
             .toArray(CoordinatorInput[]::new));
         one.tickAfter(Duration.ofSeconds(2));
-        assertThat(one.take(Effect.CallMap.class)).as("nothing more to be said about them").isEmpty();
+        assertThat(one.take(Effect.CallMap.class)).as("no further map calls").isEmpty();
     }
 
     @Test
@@ -137,7 +140,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aStartWithoutAnAnswerEndsWithOneErrorForEachChildThatNamesTheMember() {
+    void startTimeoutReportsAnErrorPerChildThatNamesTheMember() {
         OneMember one = OneMember.withB();
         List<ChildSpec> ofB = ownedBy(B, 20, A, B);
         one.hear(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT));
@@ -153,11 +156,13 @@ class HubCoordinatorCallsTest {
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         one.hear(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT));
         one.hear(new Message.StartAnswer(1, Map.of(CHILD.key(), FIRST), List.of()));
-        assertThat(one.take(Effect.CompleteStart.class)).as("a replica is yet to come").isEmpty();
+        assertThat(one.take(Effect.CompleteStart.class)).as("the second replica is pending").isEmpty();
         return one;
     }
 
-    /** Nobody knows yet whether it could be built. */
+    /**
+     * Return the claim as a start result reports it, before bean creation has completed.
+     */
     private static Claim told(Claim claim) {
         return claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
     }
@@ -167,7 +172,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aStartTellsOfAllReplicas() {
+    void startResultListsAllReplicas() {
         OneMember one = withTwoReplicas();
         one.hear(new Message.Rows(List.of(row(0, FIRST, SECOND))));
         assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
@@ -176,7 +181,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aReplicaThatDoesNotComeInTimeIsAnErrorThatNamesItsMember() {
+    void missingReplicaTimesOutWithAnErrorThatNamesItsMember() {
         OneMember one = withTwoReplicas();
         one.tickAfter(TIMEOUT);
         ChildError late = new ChildError.TimedOut(CHILD.key(), A.id().value());
@@ -185,7 +190,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void nobodyWaitsForReplicasOfAChildThatWasStopped() {
+    void startDoesNotWaitForReplicasOfAStoppedChild() {
         OneMember one = withTwoReplicas();
         one.hear(new Message.Rows(List.of(row(5, FIRST))));
         assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
@@ -193,7 +198,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void newsOfReplicasThatWereLostAreFoundInTheMap() {
+    void startReadsReplicasFromTheMapWhenTheUpdateWasLost() {
         OneMember one = withTwoReplicas();
         one.inMap(row(0, FIRST, SECOND));
         one.tickAfter(TIMEOUT.dividedBy(2));
@@ -204,7 +209,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aChildThatExistsRefusesTheWholeCall() {
+    void existingChildFailsTheWholeStart() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.hear(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
@@ -214,7 +219,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aStopIsAnsweredWhenTheChildHasEnded() {
+    void stopCompletesWhenTheChildHasExited() {
         OneMember one = OneMember.running(OneMember.alone(), 2);
         one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT));
         one.answerMap();
@@ -230,7 +235,7 @@ class HubCoordinatorCallsTest {
     }
 
     @Test
-    void aStopWaitsAsLongAsTheChildMayTakeToEndThenNamesWhoHasIt() {
+    void stopWaitsForTheGracePeriodThenTimesOutNamingTheHolder() {
         OneMember one = OneMember.alone();
         Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         one.learns(new ChildRecord(CHILD.shutdown(Duration.ofMinutes(1)), 10, 1, List.of(claim), 7, 0));

@@ -30,29 +30,27 @@ import static io.processhub.internal.coordination.OneMember.spec;
 import static io.processhub.internal.coordination.OneMember.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Stories of one coordinator; how several get on with each other is up to the simulation.
- */
+/** Tests a single coordinator. The simulation covers the interaction of several. */
 class HubCoordinatorTest {
 
     private static final ChildSpec CHILD = spec(0);
 
     @Test
-    void childrenOfAMemberThatDiesAreTakenInOneCallAndStartedAfterTheAnswer() {
+    void childrenOfADeadMemberAreClaimedInOneCallBeforeTheyStart() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1000);
-        assertThat(one.take(Effect.CallMap.class)).as("b lives").isEmpty();
+        assertThat(one.take(Effect.CallMap.class)).as("b is alive").isEmpty();
         one.nodes(A);
         List<Effect.CallMap> calls = one.take(Effect.CallMap.class);
         assertThat(calls).hasSize(1);
         assertThat(calls.getFirst().commands()).hasSize(1000)
             .allSatisfy((command) -> assertThat(command)
                 .isEqualTo(new RegistryCommand.Take(command.key(), 10, Set.of(B.id()), A.id(), Role.ACTIVE, 1, 11)));
-        assertThat(one.take(Effect.StartChild.class)).as("nothing starts before the map has agreed").isEmpty();
+        assertThat(one.take(Effect.StartChild.class)).as("nothing starts before the map responds").isEmpty();
     }
 
     @Test
-    void whatWasTakenIsStartedUnderTheNewClaimAndTold() {
+    void takenOverChildrenStartUnderTheNewClaimAndPublishEvents() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1000);
         one.nodes(A);
@@ -72,14 +70,14 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void whereNobodyVotesItMattersToNobodyHowManyMembersThereAre() {
+    void clusterSizeResetHasNoEffectWithoutAQuorumStrategy() {
         OneMember one = OneMember.withB();
         one.hear(new CoordinatorInput.ResetClusterSize(1));
         assertThat(one.all()).isEmpty();
     }
 
     @Test
-    void aTakeoverIsToldOnceAlsoIfTheAnswerOfTheMapIsLost() {
+    void takeoverIsPublishedOnceEvenIfTheMapResponseIsLost() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1);
         one.nodes(A);
@@ -106,7 +104,7 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void aCallWithoutAnAnswerIsRepeatedAfterTheRetryDelay() {
+    void failedMapCallIsRetriedAfterTheRetryDelay() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 10);
         one.nodes(A);
@@ -120,11 +118,11 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void aJoinMovesTheNewcomersShareAndNothingRunsTwice() {
+    void joinMovesTheNewMembersShareAndNothingRunsTwice() {
         OneMember one = OneMember.running(OneMember.alone(), 1000);
         List<ChildKey> share = keys(ownedBy(B, 1000, A, B));
         one.join(B);
-        assertThat(one.take(Effect.CallMap.class)).as("nothing is given away while it runs").isEmpty();
+        assertThat(one.take(Effect.CallMap.class)).as("no claim is transferred while its child runs").isEmpty();
         List<RegistryCommand> commands = one.moveAll(B);
         assertThat(commands).extracting(RegistryCommand::key).containsExactlyInAnyOrderElementsOf(share);
         assertThat(commands).allSatisfy((command) -> assertThat(command)
@@ -153,7 +151,7 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void aChildThatFailsIsStartedAgainAfterItsDelayWhichGrows() {
+    void failedChildIsRestartedWithIncreasingBackoff() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.fails(CHILD, 10, 1);
         assertThat(one.nextTick()).isBeforeOrEqualTo(one.now().plusMillis(100));
@@ -189,18 +187,18 @@ class HubCoordinatorTest {
             .containsExactly(new ProcessHubEvent.ChildParked(CHILD.key(), 10, error));
         one.all();
         one.tickAfter(Duration.ofHours(1));
-        assertThat(one.take(Effect.StartChild.class)).as("it stays down").isEmpty();
-        assertThat(one.view().find(CHILD.key())).as("and can be seen").isPresent();
+        assertThat(one.take(Effect.StartChild.class)).as("a parked child is not restarted").isEmpty();
+        assertThat(one.view().find(CHILD.key())).as("a parked child stays in the view").isPresent();
     }
 
     @Test
-    void aWishForAnotherIncarnationStaysUntilThatOneRuns() {
+    void requestedIncarnationStaysInTheMapUntilItRuns() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         for (int incarnation = 2; incarnation <= 4; incarnation++) {
             one.hear(new CoordinatorInput.Restart(CHILD.key(), A.id(), 10));
             one.answerMap();
             assertThat(one.claimInMap(CHILD).incarnation()).isEqualTo(incarnation);
-            assertThat(one.answerMap()).as("nobody takes it back").isEmpty();
+            assertThat(one.answerMap()).as("the request is not reverted").isEmpty();
             one.endStopped();
             assertThat(one.take(Effect.StartChild.class)).extracting((start) -> start.claim().incarnation())
                 .containsExactly(incarnation);
@@ -208,7 +206,7 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void lateNewsOfAnOldIncarnationDoesNotTouchANewOne() {
+    void lateNotificationsFromAnOldIncarnationAreIgnored() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.fails(CHILD, 10, 1);
         one.answerMap();
@@ -238,11 +236,11 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void aDrainEndsButForAChildThatDoesNotStopAndTheMemberLeavesWhenThatHasEnded() {
+    void drainCompletesDespiteAStuckChildButTheMemberLeavesOnlyAfterItExits() {
         OneMember one = OneMember.running(OneMember.withB(), 1);
         one.hear(new CoordinatorInput.Drain());
         Effect.StopChild stop = one.take(Effect.StopChild.class).getFirst();
-        assertThat(one.take(Effect.Drained.class)).as("it may end in time").isEmpty();
+        assertThat(one.take(Effect.Drained.class)).as("the child may still exit in time").isEmpty();
         one.hear(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
         one.answerMap();
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
@@ -254,7 +252,7 @@ class HubCoordinatorTest {
         one.answerMap();
         assertThat(one.claimInMap(CHILD).member()).isEqualTo(B.id());
         assertThat(one.sent(B, Message.Goodbye.class)).containsExactly(new Message.Goodbye(A.id()));
-        assertThat(one.take(Effect.Drained.class)).as("told once").isEmpty();
+        assertThat(one.take(Effect.Drained.class)).as("the drain is reported only once").isEmpty();
         assertThat(one.nextTick()).isEqualTo(Instant.MAX);
     }
 
@@ -274,7 +272,7 @@ class HubCoordinatorTest {
         one.hear(new CoordinatorInput.Lost("merged away"));
         assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key)
             .containsExactlyInAnyOrderElementsOf(keys(specs(10)));
-        assertThat(one.all()).as("nothing is left to hand over, and nobody to tell")
+        assertThat(one.all()).as("no handovers and no messages")
             .containsExactly(new Effect.Drained());
         assertThat(one.nextTick()).isEqualTo(Instant.MAX);
         one.hear(new CoordinatorInput.ChildExited(CHILD.key(), 10, 1, new ExitReason.Stopped()));
@@ -284,7 +282,7 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void aRowThatTheMapHasLostIsRestoredFromTheView() {
+    void recordLostByTheMapIsRestoredFromTheView() {
         OneMember one = OneMember.running(OneMember.alone(), 3);
         one.hear(new CoordinatorInput.Scanned(List.of(), keys(specs(3)), List.of()));
         assertThat(one.take(Effect.CallMap.class)).singleElement()
@@ -293,7 +291,7 @@ class HubCoordinatorTest {
     }
 
     @Test
-    void changesOfTheRegistryAreToldIfSomeoneWantsToHearOfThem() {
+    void registryEventsArePublishedOnlyIfThereIsAListener() {
         OneMember one = OneMember.alone();
         one.runsOn(A, 3);
         one.hear(tombstones(one, 3));

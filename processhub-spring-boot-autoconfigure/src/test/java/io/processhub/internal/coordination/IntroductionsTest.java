@@ -13,7 +13,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Members introduce themselves, many at a time perhaps. */
+/** Tests the hello handshake, including several members that join at once. */
 class IntroductionsTest {
 
     private static final Member C = OneMember.member("c");
@@ -27,7 +27,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void thoseWhoComeTogetherAreOneChange() {
+    void membersThatJoinTogetherCauseOneRedistribution() {
         OneMember one = OneMember.alone();
         one.nodes(A, B, C);
         one.all();
@@ -38,7 +38,7 @@ class IntroductionsTest {
     }
 
     @Test
-    void whoHasGoneBeforeAnybodyLookedWasHereAllTheSame() {
+    void memberThatJoinsAndLeavesWithinOneBatchIsStillPublished() {
         OneMember one = OneMember.alone();
         one.nodes(A, B);
         one.all();
@@ -47,9 +47,11 @@ class IntroductionsTest {
                 new ProcessHubEvent.MemberLeft(B));
     }
 
-    /** A wish is forgotten when members come or go; not by those who were here before. */
+    /**
+     * A membership change cancels move requests, but only those that were made before it.
+     */
     @Test
-    void aChildMovesToOneWhoHasJustCome() {
+    void childCanBeMovedToAMemberThatHasJustJoined() {
         OneMember one = OneMember.running(OneMember.alone(), 1);
         one.nodes(A, B);
         one.all();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member alone, whose lease has run out while it was paused. */
+/** Tests a single member whose lease has expired, for example during a pause. */
 class LapsedLeaseTest {
 
     private final OneMember one = OneMember.under(new MajorityQuorum(1, true));
@@ -28,11 +28,11 @@ class LapsedLeaseTest {
     }
 
     /**
-     * Children that wait for the renewal of their lease would go on with it, for as long
-     * as it takes to stop them: while somebody else may have them already.
+     * Otherwise a child that waits for the lease renewal would resume until it is
+     * stopped, although another member may already run it.
      */
     @Test
-    void whatIsGivenUpForALaterElectorateIsNotRenewedWithTheRest() {
+    void childReleasedForANewerVoterSetIsFencedBeforeTheLeaseIsRenewed() {
         ChildSpec child = OneMember.spec(0);
         pass(200);
         this.one.hear(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(5)));
@@ -57,12 +57,12 @@ class LapsedLeaseTest {
     }
 
     @Test
-    void childrenThatRunAgainWhenThereIsAQuorumAreNamedTogether() {
+    void childrenRestartedAfterQuorumReturnsAreLoggedTogether() {
         pass(200);
         this.one.hear(new CoordinatorInput.Start(1, OneMember.specs(3), List.of(), true, Duration.ofSeconds(5)));
         pass(20);
         for (int i = 0; i < 100; i++) {
-            // nobody confirms the lease
+            // No voter confirms the lease.
             this.one.tickAfter(Duration.ofMillis(50));
         }
         assertThat(this.one.endStopped()).hasSize(3);
@@ -71,14 +71,17 @@ class LapsedLeaseTest {
             .anyMatch((line) -> line.startsWith("Children are running again on a#boot: 3 [child-"));
     }
 
-    /** Or a seed of the simulation would play another life in each JVM. */
+    /**
+     * The order must be deterministic, or a simulation seed would behave differently in
+     * each JVM.
+     */
     @Test
-    void startsThatWaitForAQuorumInVainAreRefusedInTheOrderOfTheirKeys() {
+    void startsThatFailForLackOfQuorumAreRejectedInKeyOrder() {
         pass(200);
         this.one.hear(new CoordinatorInput.Start(1, OneMember.specs(20), List.of(), true, Duration.ofSeconds(30)));
         this.one.sent(OneMember.A, Message.StartChildren.class).forEach(this.one::hear);
         for (int i = 0; i < 100; i++) {
-            // nobody confirms the lease
+            // No voter confirms the lease.
             this.one.tickAfter(Duration.ofMillis(50));
         }
         assertThat(this.one.sent(OneMember.A, Message.StartAnswer.class)).flatExtracting(Message.StartAnswer::errors)
@@ -88,7 +91,7 @@ class LapsedLeaseTest {
     }
 
     @Test
-    void whoHasNeverHadAQuorumSaysSoOnce() {
+    void memberThatNeverHadQuorumWarnsOnce() {
         OneMember early = OneMember.under(new MajorityQuorum(3, true));
         early.tickAfter(Duration.ofSeconds(29));
         assertThat(early.take(Effect.Warning.class)).isEmpty();

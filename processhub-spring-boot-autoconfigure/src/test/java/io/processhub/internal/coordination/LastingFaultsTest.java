@@ -32,14 +32,14 @@ import static io.processhub.internal.coordination.OneMember.ownedBy;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What happened once must not mark a member for the rest of its life. */
+/** Tests that a transient event has no lasting effect on a member. */
 class LastingFaultsTest {
 
     private static final ChildSpec OURS = ownedBy(A, 100, A, B).getFirst();
 
     private static final ChildSpec THEIRS = ownedBy(B, 100, A, B).getFirst();
 
-    /** Owners as ever, and how often they were asked for. */
+    /** Consistent hashing that counts the children for which owners are requested. */
     private static final class Asked implements DistributionStrategy {
 
         private final AtomicInteger children = new AtomicInteger();
@@ -52,9 +52,11 @@ class LastingFaultsTest {
 
     }
 
-    /** Looks now and then, never at the very moment that a timer names. */
+    /**
+     * Advance time in irregular ticks, which do not coincide with the timers' deadlines.
+     */
     private static void pass(OneMember one, Duration time) {
-        // only an uneven pace, the same in every run
+        // A fixed seed gives the same intervals in every run.
         Random random = new Random(1);
         Instant end = one.now().plus(time);
         while (one.now().isBefore(end)) {
@@ -63,7 +65,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aHelloThatComesAfterTheGoodbyeBringsNobodyBack() {
+    void helloAfterGoodbyeDoesNotReaddTheMember() {
         OneMember one = OneMember.withB();
         one.hear(new Message.Goodbye(B.id()));
         one.hear(new Message.Hello(B, false, false, false, true));
@@ -71,7 +73,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aChildThatNobodyTakesIsLookedAtOnceASecondHoweverLong() {
+    void unclaimedChildIsRecheckedAboutOncePerSecondIndefinitely() {
         Asked asked = new Asked();
         OneMember one = OneMember.withB(asked);
         one.learns(new ChildRecord(THEIRS, 10, 1, List.of(), 7, 0));
@@ -83,7 +85,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void loadsThatChangeMoveNoChildrenWhileMembersStay() {
+    void loadChangesMoveNoChildrenWhileMembershipIsStable() {
         LoadBalancer strategy = new LoadBalancer(LoadBalancer.DEFAULT_SAMPLING, true);
         OneMember one = OneMember.withB(strategy);
         Map<ChildKey, List<Member>> owners = strategy.owners(OneMember.specs(200), List.of(A, B), 1);
@@ -104,7 +106,7 @@ class LastingFaultsTest {
         one.nodes(A, B, OneMember.member("c"));
         one.hear(new Message.Hello(OneMember.member("c"), true, false, false, false));
         pass(one, Duration.ofSeconds(5));
-        assertThat(one.take(Effect.StopChild.class)).as("to one who has come").isNotEmpty();
+        assertThat(one.take(Effect.StopChild.class)).as("moves to the new member").isNotEmpty();
     }
 
     private static ChildRecord held(ChildSpec spec, Member member, long epoch, long startId) {
@@ -113,7 +115,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aChildThatWasTakenAndStoppedAtOnceIsTriedElsewhereWhenItIsGivenHereLater() {
+    void earlierAbortedTakeoverDoesNotPreventALaterRelocation() {
         OneMember one = OneMember.withB();
         one.learns(new ChildRecord(OURS, 10, 1, List.of(), 7, 0));
         Effect.CallMap take = one.take(Effect.CallMap.class).getFirst();
@@ -131,7 +133,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aChildThatIsStoppedBeforeItsStartIsAnsweredStaysStopped() {
+    void childStoppedBeforeItsStartCompletesStaysStopped() {
         OneMember one = OneMember.withB();
         one.hear(new Message.StartChildren(B.node(), 7, List.of(OURS), 0));
         Effect.CallMap create = one.take(Effect.CallMap.class).getFirst();
@@ -149,7 +151,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aStartThatHeedsStopsLeavesATombstoneThatOnlyTheMapKnows() {
+    void startUnlessStoppedRespectsATombstoneThatIsOnlyInTheMap() {
         OneMember one = OneMember.withB();
         ChildRecord tombstone = new ChildRecord(OURS, 50, 9, List.of(), 6, one.now().toEpochMilli());
         one.inMap(tombstone);
@@ -163,7 +165,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void aChildThatCannotBeBuiltIsNotStartedAgainThoughItsRemovalIsLost() {
+    void childThatCannotBeCreatedIsNotRestartedEvenIfItsRemovalIsLost() {
         OneMember one = OneMember.withB();
         one.hear(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false));
         one.answerMap();
@@ -184,7 +186,7 @@ class LastingFaultsTest {
     }
 
     @Test
-    void whoeverAsksForTheQuorumDoesNotAskTheStrategy() {
+    void readingTheQuorumDoesNotCallTheStrategy() {
         Map<Thread, Integer> askers = new HashMap<>();
         OneMember one = OneMember.under(new PartitionToleranceStrategy() {
             @Override

@@ -34,10 +34,7 @@ import org.junit.jupiter.api.Test;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Answers of the registry map that come late, or never: one coordinator, signal by
- * signal.
- */
+/** Tests a single coordinator with registry map responses that are late or lost. */
 class LateAnswersTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -102,9 +99,11 @@ class LateAnswersTest {
         later(Duration.ofSeconds(2));
     }
 
-    /** The answer to the removal is lost, the child ends, the removal is asked again. */
+    /**
+     * The response to the removal is lost, the child exits, and the removal is retried.
+     */
     @Test
-    void aStopWhoseFirstAnswerWasLostIsNoNotFound() {
+    void retriedStopDoesNotReportNotFound() {
         meet();
         on(new CoordinatorInput.Received(new Message.Rows(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
@@ -122,9 +121,12 @@ class LateAnswersTest {
         assertThat(stops().getFirst().errors()).isEmpty();
     }
 
-    /** The same, but somebody has started the child anew before it is asked again. */
+    /**
+     * The response to the removal is lost, and the child is started again before the
+     * retry.
+     */
     @Test
-    void aStopWhoseFirstAnswerWasLostLeavesAChildThatWasStartedAnew() {
+    void retriedStopDoesNotAffectAChildThatWasStartedAgain() {
         meet();
         on(new CoordinatorInput.Received(new Message.Rows(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
@@ -142,9 +144,8 @@ class LateAnswersTest {
         });
     }
 
-    /** It was stopped already, and somebody has started it anew since. */
     @Test
-    void aStopOfAStoppedChildWhoseAnswerWasLostLeavesOneThatWasStartedAnew() {
+    void retriedStopOfAStoppedChildDoesNotAffectItsNewStart() {
         meet();
         ChildRecord stopped = row(5, 1, List.of(), this.now.toEpochMilli());
         on(new CoordinatorInput.Received(new Message.Rows(List.of(stopped))));
@@ -160,9 +161,11 @@ class LateAnswersTest {
             .satisfies((stop) -> assertThat(stop.errors()).singleElement().isInstanceOf(ChildError.NotFound.class));
     }
 
-    /** This member has not heard that the child was started anew before the stop. */
+    /**
+     * The child was started again before the stop, but this member's view is outdated.
+     */
     @Test
-    void aStopOfAChildWhoseNewStartIsNotKnownHereStopsIt() {
+    void stopAppliesToANewStartThatIsMissingFromTheView() {
         meet();
         on(new CoordinatorInput.Received(new Message.Rows(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
@@ -172,9 +175,12 @@ class LateAnswersTest {
         assertThat(second.commands().getFirst().apply(anew)).matches(ChildRecord::isRemoved);
     }
 
-    /** The child is stopped and started again; only the news of the latter comes. */
+    /**
+     * The child exits and is started again, and this member receives only the second
+     * update.
+     */
     @Test
-    void aStopIsAnsweredWhenTheChildWasStartedAgainMeanwhile() {
+    void stopCompletesWhenTheChildWasStartedAgainMeanwhile() {
         meet();
         on(new CoordinatorInput.Received(new Message.Rows(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap remove = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(10))));
@@ -189,11 +195,11 @@ class LateAnswersTest {
     }
 
     /**
-     * A transfer fails by its time limit and is carried out later; meanwhile the member
-     * it went to has left, and the child goes on here.
+     * A transfer times out but is executed later. Meanwhile its target starts to drain,
+     * so the child belongs on this member again.
      */
     @Test
-    void aChildIsNotStartedAgainBeforeALateTransferIsRuledOut() {
+    void childIsNotRestartedWhileATimedOutTransferCanStillSucceed() {
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1")));
         later(Duration.ofSeconds(2));
         List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g", "h");
@@ -216,14 +222,14 @@ class LateAnswersTest {
         Effect.CallMap transfer = call(on(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(), stop.incarnation(),
                 new ExitReason.Stopped())));
         assertThat(transfer.commands().getFirst()).isInstanceOf(RegistryCommand.Transfer.class);
-        // the other member says that it drains: the child belongs here again
+        // The other member starts to drain, so the child belongs here again.
         on(new CoordinatorInput.Received(
                 new Message.Hello(this.other.withStatus(Member.Status.DRAINING), true, false, false, false)));
         later(Duration.ofSeconds(8));
         on(new CoordinatorInput.MapFailed(transfer.call(), "no answer within 8 s"));
         boolean startedHere = later(Duration.ofSeconds(3)).stream()
             .anyMatch((effect) -> effect instanceof Effect.StartChild start && start.spec().key().equals(stop.key()));
-        // now the map carries out the transfer after all
+        // The map now executes the delayed transfer.
         ChildRecord row = this.view.row(stop.key());
         assertThat(row).isNotNull();
         ChildRecord after = requireNonNull(transfer.commands().getFirst().apply(row));

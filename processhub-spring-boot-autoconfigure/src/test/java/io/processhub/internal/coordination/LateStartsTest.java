@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Starts that happen after they were answered as failed. */
+/** Tests starts that take effect after they were reported as timed out. */
 class LateStartsTest {
 
     private static final ChildSpec CHILD = OneMember.spec(0);
@@ -22,7 +22,10 @@ class LateStartsTest {
 
     private final OneMember one = OneMember.alone();
 
-    /** What the owner is asked stays on its way until the test delivers it. */
+    /**
+     * Request a start. The message to the owner stays in flight until the test delivers
+     * it.
+     */
     private void start(long request) {
         this.one.hear(new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT));
     }
@@ -56,27 +59,27 @@ class LateStartsTest {
     }
 
     @Test
-    void oneThatHappensSoonStays() {
+    void startWithinTheGracePeriodIsKept() {
         happens();
         assertStays();
     }
 
     @Test
-    void oneThatHappensLaterIsTakenBack() {
+    void startAfterTheGracePeriodIsRolledBack() {
         this.one.tickAfter(LateStarts.OPEN);
         happens();
         assertIsTakenBack();
     }
 
     @Test
-    void oneThatWasGivenUpIsTakenBackAtOnce() {
+    void cancelledStartIsRolledBackImmediately() {
         this.one.hear(new CoordinatorInput.GiveUp(1));
         happens();
         assertIsTakenBack();
     }
 
     @Test
-    void oneThatHasHappenedAndIsGivenUpIsStopped() {
+    void startedChildIsStoppedWhenItsStartIsCancelled() {
         happens();
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
         this.one.hear(new CoordinatorInput.GiveUp(1));
@@ -85,7 +88,7 @@ class LateStartsTest {
     }
 
     @Test
-    void oneThatHappensWhileTheChildIsWantedAgainStays() {
+    void lateStartIsKeptIfTheChildWasRequestedAgain() {
         this.one.tickAfter(LateStarts.OPEN);
         List<Message.StartChildren> late = this.one.sent(OneMember.A, Message.StartChildren.class);
         this.one.all();
@@ -97,7 +100,7 @@ class LateStartsTest {
     }
 
     @Test
-    void aChildThatSomebodyElseHasStartedMeanwhileStays() {
+    void childStartedByAnotherCallerIsKept() {
         this.one.tickAfter(LateStarts.OPEN);
         this.one.runsOn(OneMember.A, 1);
         assertStays();

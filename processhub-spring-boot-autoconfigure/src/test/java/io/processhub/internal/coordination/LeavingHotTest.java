@@ -22,34 +22,34 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A member leaves, and the new owner of its child does not help: the state is handed over
- * all the same, for which nobody else is needed.
+ * Tests a hot swap during a drain when the new owner does not cooperate. The state is
+ * still saved, because that needs no other member.
  */
 class LeavingHotTest {
 
     private static final ChildKey KEY = OneMember.spec(0).key();
 
-    /** What a member hears, or does not, after it has asked the new owner to prepare. */
-    private static Arguments trouble(String name, BiConsumer<OneMember, ChildKey> happens) {
+    /** Describe what happens after the member has asked the new owner to prepare. */
+    private static Arguments fault(String name, BiConsumer<OneMember, ChildKey> happens) {
         return Arguments.argumentSet(name, happens);
     }
 
-    static Stream<Arguments> troubles() {
+    static Stream<Arguments> faults() {
         return Stream.of(
-                trouble("the new owner cannot build the bean",
+                fault("the new owner cannot build the bean",
                         (one, key) -> one
                             .hear(new Message.ChildrenPrepared(B.id(), List.of(), Map.of(key, "no such class")))),
-                trouble("the new owner keeps silent", (one, key) -> one.tickAfter(Duration.ofMinutes(1))));
+                fault("the new owner does not respond", (one, key) -> one.tickAfter(Duration.ofMinutes(1))));
     }
 
     @ParameterizedTest
-    @MethodSource("troubles")
-    void itsStateIsHandedOverWhenItsMemberLeaves(BiConsumer<OneMember, ChildKey> trouble) {
+    @MethodSource("faults")
+    void stateIsHandedOverEvenIfTheNewOwnerIsNotPrepared(BiConsumer<OneMember, ChildKey> fault) {
         OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
         one.hear(new CoordinatorInput.Drain());
         assertThat(one.sent(B, Message.PrepareChildren.class)).hasSize(1);
         one.all();
-        trouble.accept(one, KEY);
+        fault.accept(one, KEY);
         assertThat(one.take(Effect.FreezeChild.class)).singleElement().satisfies((freeze) -> {
             assertThat(freeze.key()).isEqualTo(KEY);
             assertThat(freeze.forced()).isTrue();
@@ -58,7 +58,7 @@ class LeavingHotTest {
     }
 
     @Test
-    void whoseStateCannotBeExportedLeavesWithoutItAndThatIsTold() {
+    void childMovesWithoutStateAndWarnsIfTheExportFails() {
         OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
         one.hear(new CoordinatorInput.Drain());
         one.hear(new Message.ChildrenPrepared(B.id(), List.of(KEY), Map.of()));
@@ -73,7 +73,7 @@ class LeavingHotTest {
     }
 
     @Test
-    void itWaitsOnlyOnceForANewOwnerThatKeepsSilent() {
+    void drainWaitsOnlyOnceForAnUnresponsiveNewOwner() {
         int children = 1000;
         OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), children);
         one.hear(new CoordinatorInput.Drain());

@@ -26,12 +26,12 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Replicas that somebody moves by hand. */
+/** Tests manual moves of replicas. */
 class MovedReplicaTest {
 
     private static final Member C = OneMember.member("c");
 
-    /** One that belongs to a and b. */
+    /** A child whose owners are a and b. */
     private static final ChildSpec SPEC = OneMember.specs(100)
         .stream()
         .filter(MovedReplicaTest::isOurs)
@@ -44,7 +44,7 @@ class MovedReplicaTest {
     }
 
     @Test
-    void theActiveOneGoesWhereItIsWanted() {
+    void activeReplicaMovesToTheRequestedMember() {
         OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         one.nodes(A, B, C);
         one.hear(new Message.Hello(C, true, false, false, false));
@@ -60,9 +60,11 @@ class MovedReplicaTest {
         assertThat(one.take(Effect.CompleteMove.class)).containsExactly(new Effect.CompleteMove(1, null));
     }
 
-    /** The other one has become active while it was asked to hand over its state. */
+    /**
+     * The other replica is promoted while this one is being asked to hand over its state.
+     */
     @Test
-    void oneThatIsNotActiveAnyMoreIsToldSoWhenItCannotMove() {
+    void demotedReplicaIsNotifiedAfterItRejectsTheMove() {
         OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE),
                 new HotSwap(true));
         one.nodes(A, B, C);

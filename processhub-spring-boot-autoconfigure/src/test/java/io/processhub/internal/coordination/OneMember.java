@@ -35,8 +35,8 @@ import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
 
 /**
- * The coordinator of member a, told by the test what happens. Keeps what it wants done
- * until the test asks for it, and plays the registry map.
+ * A test harness for the coordinator of member a. It passes inputs to the coordinator,
+ * buffers the resulting effects until the test takes them, and stubs the registry map.
  */
 public final class OneMember {
 
@@ -86,26 +86,28 @@ public final class OneMember {
         return ChildSpec.of("child-" + number, "worker", Json.NULL);
     }
 
-    /** Member a, before it has heard of anybody. */
+    /** Create member a before it has received a node list. */
     public static OneMember unmet() {
         return new OneMember();
     }
 
-    /** Member a, alone. */
+    /** Create member a as the only member. */
     public static OneMember alone() {
         OneMember one = unmet();
         one.nodes(A);
         return one;
     }
 
-    /** Member a, alone, where it takes a quorum to run children. */
+    /**
+     * Create member a as the only member, with the given partition tolerance strategy.
+     */
     public static OneMember under(PartitionToleranceStrategy tolerance) {
         OneMember one = new OneMember(new Singularity(), new ColdSwap(), tolerance);
         one.nodes(A);
         return one;
     }
 
-    /** Member a, after it has met b, where children move as this strategy says. */
+    /** Create member a after b has joined, with the given migration strategy. */
     public static OneMember withB(MigrationStrategy migration) {
         OneMember one = new OneMember(new Singularity(), migration, new Divergence());
         one.nodes(A);
@@ -114,14 +116,14 @@ public final class OneMember {
         return one;
     }
 
-    /** Member a, alone, where nobody wants to hear of changes of the registry. */
+    /** Create member a as the only member, without event listeners. */
     public static OneMember unheard() {
         OneMember one = alone();
         one.heard = false;
         return one;
     }
 
-    /** Member a, after it has met b, where this strategy names the owners. */
+    /** Create member a after b has joined, with the given distribution strategy. */
     public static OneMember withB(DistributionStrategy distribution) {
         OneMember one = new OneMember(distribution, new Singularity(), new ColdSwap(1000), new Divergence());
         one.nodes(A);
@@ -130,7 +132,7 @@ public final class OneMember {
         return one;
     }
 
-    /** Member a, after it has met b. */
+    /** Create member a after b has joined. */
     public static OneMember withB() {
         OneMember one = alone();
         one.join(B);
@@ -138,7 +140,7 @@ public final class OneMember {
         return one;
     }
 
-    /** Member a, after it has met b, where children have replicas. */
+    /** Create member a after b has joined, with the given redundancy strategy. */
     public static OneMember withB(RedundancyStrategy redundancy) {
         OneMember one = new OneMember(redundancy);
         one.nodes(A);
@@ -147,7 +149,10 @@ public final class OneMember {
         return one;
     }
 
-    /** Member a, after it has met b, where replicas of children move in this way. */
+    /**
+     * Create member a after b has joined, with the given redundancy and migration
+     * strategies.
+     */
     public static OneMember withB(RedundancyStrategy redundancy, MigrationStrategy migration) {
         OneMember one = new OneMember(redundancy, migration, new Divergence());
         one.nodes(A);
@@ -156,7 +161,7 @@ public final class OneMember {
         return one;
     }
 
-    /** A row, in the map and in the view. */
+    /** Put a record into both the map and the view. */
     public void learns(ChildRecord row) {
         this.map.put(row);
         hear(new Message.Rows(List.of(row)));
@@ -220,21 +225,21 @@ public final class OneMember {
         hear(new CoordinatorInput.Tick());
     }
 
-    /** All effects that nobody has asked for yet. */
+    /** Remove and return all buffered effects. */
     public List<Effect> all() {
         List<Effect> all = List.copyOf(this.effects);
         this.effects.clear();
         return all;
     }
 
-    /** Effects of one kind; they are asked for once only. */
+    /** Remove and return the buffered effects of one type. */
     public <E extends Effect> List<E> take(Class<E> kind) {
         List<E> taken = this.effects.stream().filter(kind::isInstance).map(kind::cast).toList();
         this.effects.removeIf(kind::isInstance);
         return taken;
     }
 
-    /** Messages of one kind that were sent to a member. */
+    /** Return the buffered messages of one type to a member, without removing them. */
     <M extends Message> List<M> sent(Member to, Class<M> kind) {
         return this.effects.stream()
             .filter(Effect.Send.class::isInstance)
@@ -246,7 +251,10 @@ public final class OneMember {
             .toList();
     }
 
-    /** Rows of children that a member runs, in the map and in the view. */
+    /**
+     * Put records of children that run on the given member into both the map and the
+     * view.
+     */
     public void runsOn(Member member, int children) {
         List<ChildRecord> rows = new ArrayList<>();
         for (int i = 0; i < children; i++) {
@@ -257,12 +265,12 @@ public final class OneMember {
         hear(new Message.Rows(rows));
     }
 
-    /** The map has a row that this member does not know. */
+    /** Put a record into the map only. */
     void inMap(ChildRecord row) {
         this.map.put(row);
     }
 
-    /** Runs children on this member. */
+    /** Start the given number of children on member a. */
     public static OneMember running(OneMember one, int children) {
         one.runsOn(A, children);
         for (Effect.StartChild start : one.take(Effect.StartChild.class)) {
@@ -273,21 +281,21 @@ public final class OneMember {
         return one;
     }
 
-    /** The map carries out calls, and answers. */
+    /** Execute the pending map calls, deliver their responses, and return the calls. */
     List<Effect.CallMap> answerMap() {
         List<Effect.CallMap> calls = take(Effect.CallMap.class);
         calls.forEach((call) -> hear(this.map.answer(call)));
         return calls;
     }
 
-    /** What this member sent to itself arrives. */
+    /** Deliver the messages that this member sent to itself. */
     void deliverOwn() {
         List<Message> own = sent(A, Message.class);
         this.effects.removeIf((effect) -> effect instanceof Effect.Send send && send.node().equals(A.node()));
         own.forEach(this::hear);
     }
 
-    /** The children end as they were told to. */
+    /** Report the exit of every child that was asked to stop. */
     List<Effect.StopChild> endStopped() {
         List<Effect.StopChild> stops = take(Effect.StopChild.class);
         hear(stops.stream()
@@ -298,8 +306,8 @@ public final class OneMember {
     }
 
     /**
-     * Children move to a member, and run there, until no more are to; answers what the
-     * map was told.
+     * Complete all pending migrations to the given member, and return the commands sent
+     * to the map.
      */
     List<RegistryCommand> moveAll(Member to) {
         List<RegistryCommand> commands = new ArrayList<>();
@@ -318,12 +326,15 @@ public final class OneMember {
         return this.map.row(spec);
     }
 
-    /** The claim of a child in the map. */
+    /** Return the child's first claim in the map. */
     Claim claimInMap(ChildSpec spec) {
         return inMap(spec).claims().getFirst();
     }
 
-    /** Which of the first {@code count} children a member owns among others. */
+    /**
+     * Return those of the first {@code count} children that {@code owner} owns among the
+     * given members.
+     */
     public static List<ChildSpec> ownedBy(Member owner, int count, Member... members) {
         List<ChildSpec> specs = specs(count);
         Map<ChildKey, List<Member>> owners = new ConsistentHashing().owners(specs, List.of(members), 1);

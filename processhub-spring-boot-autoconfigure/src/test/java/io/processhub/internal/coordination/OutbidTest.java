@@ -19,8 +19,9 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A member that has promised a later ballot than that of the electorate everyone else
- * has, which it cannot accept: it would stay outside for ever.
+ * Tests a member that has promised a later ballot than that of the current voter set. It
+ * cannot accept that set, and would stay excluded unless the oldest member proposes a
+ * higher ballot.
  */
 class OutbidTest {
 
@@ -37,7 +38,7 @@ class OutbidTest {
     }
 
     @Test
-    void whoCannotAcceptAnElectorateSaysWhatItHasPromised() {
+    void memberThatCannotAcceptAVoterSetReportsItsPromisedBallot() {
         OneMember one = OneMember.under(new MajorityQuorum(1, true));
         one.join(B);
         one.hear(new VotingMessage.Prepare(B.node(), LATER, null));
@@ -51,7 +52,7 @@ class OutbidTest {
     }
 
     @Test
-    void whoAlreadyKnowsALaterOneDoesNotComplain() {
+    void memberWithANewerVoterSetIgnoresAnOlderProposal() {
         OneMember one = OneMember.under(new MajorityQuorum(1, true));
         one.join(B);
         one.hear(new VotingMessage.Propose(B.node(), electorate(LATER), false));
@@ -60,9 +61,12 @@ class OutbidTest {
         assertThat(one.sent(B, VotingMessage.Promise.class)).isEmpty();
     }
 
-    /** As while members are replaced by some that need a quorum, or none any more. */
+    /**
+     * This happens during a rolling deployment that enables or disables a quorum
+     * strategy.
+     */
     @Test
-    void whoNeedsNoQuorumLeavesThoughItHasHeardOfVoters() {
+    void memberWithoutAQuorumStrategyDrainsDespiteReceivingAVoterSet() {
         OneMember one = OneMember.withB();
         one.hear(new VotingMessage.Propose(B.node(), electorate(LATER), false));
         one.all();
@@ -70,9 +74,9 @@ class OutbidTest {
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
     }
 
-    /** It is alone, and needs nobody else to found the first electorate. */
+    /** The member is alone, so it creates the first voter set by itself. */
     @Test
-    void theEldestExceedsIt() {
+    void oldestMemberPreparesAHigherBallotAfterARejection() {
         OneMember one = OneMember.under(new MajorityQuorum(1, true));
         for (int i = 0; i < 20; i++) {
             one.tickAfter(Duration.ofMillis(250));

@@ -15,14 +15,14 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static io.processhub.internal.coordination.OneMember.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member does again and again although nothing happens. */
+/** Tests the periodic tasks of an idle member. */
 class PeriodicTest {
 
     private static final Duration SYNC_INTERVAL = new PubSub().syncInterval();
 
     private final OneMember one = OneMember.withB();
 
-    /** Members that have just met compare twice. */
+    /** Skip the second synchronization that follows a join. */
     @BeforeEach
     void letThemSettle() {
         this.one.tickAfter(HubSettings.RETRY_DELAY);
@@ -30,7 +30,7 @@ class PeriodicTest {
     }
 
     @Test
-    void itIntroducesItselfAgainToTheOthers() {
+    void resendsHelloPeriodically() {
         for (int i = 0; i < 3; i++) {
             this.one.tickAfter(HubSettings.HELLO_INTERVAL);
             assertThat(this.one.sent(B, Message.Hello.class)).hasSize(1)
@@ -40,7 +40,7 @@ class PeriodicTest {
     }
 
     @Test
-    void itComparesWhatItKnowsWithTheOthersAndWithTheMap() {
+    void comparesItsViewWithOtherMembersAndTheMapPeriodically() {
         for (int i = 0; i < 3; i++) {
             this.one.tickAfter(SYNC_INTERVAL);
             assertThat(this.one.sent(B, Message.Digest.class)).hasSize(1);
@@ -50,7 +50,7 @@ class PeriodicTest {
     }
 
     @Test
-    void itForgetsStoppedChildrenWhenTheirTimeIsOverAndNotBefore() {
+    void purgesTombstonesOnlyAfterTheRetentionPeriod() {
         long stopped = this.one.now().toEpochMilli();
         this.one.hear(new Message.Rows(List.of(new ChildRecord(spec(0), 10, 2, List.of(), 7, stopped))));
         this.one.tickAfter(HubSettings.TOMBSTONE_RETENTION.minus(SYNC_INTERVAL));

@@ -13,10 +13,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The registry map as {@link OneMember} plays it: it carries out a call when it is told
- * to.
- */
+/** A registry map stub for {@link OneMember} that executes calls on demand. */
 final class PlayedMap {
 
     private final Map<ChildKey, ChildRecord> map = new TreeMap<>();
@@ -25,7 +22,7 @@ final class PlayedMap {
         this.map.put(row.key(), row);
     }
 
-    /** Carries out the commands, and answers with their rows. */
+    /** Execute the commands, and return a response with the resulting records. */
     CoordinatorInput.MapAnswered answer(Effect.CallMap call) {
         List<@Nullable ChildRecord> rows = new ArrayList<>();
         for (RegistryCommand command : call.commands()) {

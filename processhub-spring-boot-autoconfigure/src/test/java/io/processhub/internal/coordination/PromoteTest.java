@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A row that is null where it should not be shows in the assertions. */
+/**
+ * Tests the promote command. Null checking is off because an unexpected {@code null}
+ * fails the test anyway.
+ */
 @NullUnmarked
 class PromoteTest {
 
@@ -28,12 +31,12 @@ class PromoteTest {
 
     private static final MemberId C = new MemberId("c");
 
-    /** Epoch 12: a is active, b and c stand by. */
+    /** A record at epoch 12 in which a is active and b and c are standbys. */
     private static final ChildRecord ROW = row(0, claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE),
             claim(C, 12, Role.PASSIVE));
 
     @Test
-    void putsAReplicaInThePlaceOfOneThatIsGoneUnderTheNextEpoch() {
+    void replacesTheReplicaOfADepartedMemberUnderTheNextEpoch() {
         ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0).apply(ROW);
         assertThat(next.epoch()).isEqualTo(13);
         assertThat(next.version()).isEqualTo(ROW.version() + 1);
@@ -41,7 +44,7 @@ class PromoteTest {
     }
 
     @Test
-    void leavesNobodyElseActive() {
+    void demotesThePreviouslyActiveReplica() {
         ChildRecord next = new Promote(KEY, 12, Set.of(), C, 0).apply(ROW);
         assertThat(next.claims()).containsExactly(claim(A, 10, Role.PASSIVE), claim(B, 11, Role.PASSIVE),
                 claim(C, 13, Role.ACTIVE));
@@ -54,14 +57,14 @@ class PromoteTest {
     }
 
     @Test
-    void givesAParkedReplicaAnotherTry() {
+    void unparksThePromotedReplica() {
         Claim parked = claim(B, 11, Role.PASSIVE).with(Claim.State.FAILED, 3, "boom");
         ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0).apply(row(0, claim(A, 10, Role.ACTIVE), parked));
         assertThat(next.claimOf(B)).isEqualTo(claim(B, 13, Role.ACTIVE).with(Claim.State.RUNNING, 3, "boom"));
     }
 
     @Test
-    void doesNothingOnceTheRowHasChangedOrTheReplicaIsGone() {
+    void doesNothingIfTheRecordHasChangedOrTheReplicaIsMissing() {
         assertThat(new Promote(KEY, 11, Set.of(A), B, 0).apply(ROW)).isSameAs(ROW);
         assertThat(new Promote(KEY, 12, Set.of(A), new MemberId("d"), 0).apply(ROW)).isSameAs(ROW);
         ChildRecord stopped = row(99, ROW.claims().toArray(Claim[]::new));
@@ -70,7 +73,7 @@ class PromoteTest {
     }
 
     @Test
-    void oneOfTwoThatWereDecidedTogetherFails() {
+    void secondOfTwoConcurrentPromotionsFails() {
         ChildRecord first = new Promote(KEY, 12, Set.of(A), B, 0).apply(ROW);
         assertThat(new Promote(KEY, 12, Set.of(A), C, 0).apply(first)).isSameAs(first);
     }

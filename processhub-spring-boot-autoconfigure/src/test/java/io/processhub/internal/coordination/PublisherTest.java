@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One member among ten, told by the test what happens. */
+/** Tests how one member of a ten-member cluster broadcasts registry updates. */
 class PublisherTest {
 
     private static final Duration INTERVAL = Gossip.DEFAULT_INTERVAL;
@@ -72,7 +72,7 @@ class PublisherTest {
         this.members.stream().skip(1).forEach((member) -> hear(new Message.Hello(member, true, false, false, false)));
     }
 
-    /** The map says what this member did not know: it publishes that. */
+    /** Let a map scan find a new record, which the member then broadcasts. */
     private List<Effect> find(ChildRecord row) {
         return on(new CoordinatorInput.Scanned(List.of(row), List.of(), List.of()));
     }
@@ -82,7 +82,10 @@ class PublisherTest {
         return on(new CoordinatorInput.Tick());
     }
 
-    /** Until then the coordinator looks as often as a round would. */
+    /**
+     * Wait until the redistribution ends, because until then the coordinator ticks as
+     * often as it would for gossip rounds.
+     */
     private void untilChildrenHaveFollowedTheMembers() {
         List<Effect> effects = new ArrayList<>();
         for (int i = 0; i < 100 && effects.stream().noneMatch(PublisherTest::isEnd); i++) {
@@ -115,7 +118,7 @@ class PublisherTest {
     }
 
     @Test
-    void whatItFindsGoesToThreeMembersAndToTheHolderAtOnceAndIsPassedOnAfterThat() {
+    void newRecordIsSentImmediatelyToThreeMembersAndTheHolder() {
         meet();
         for (int i = 1; i < 10; i++) {
             ChildRecord row = row("k" + i, 1, 0, this.members.get(i));
@@ -128,7 +131,7 @@ class PublisherTest {
     }
 
     @Test
-    void aRumourIsPassedOnToThreeOthersInEachRoundThenNoMore() {
+    void gossipIsForwardedToThreeMembersPerRoundForALimitedNumberOfRounds() {
         meet();
         ChildRecord row = row("k", 1, 0, this.members.get(1));
         assertThat(told(hear(new Message.Rumours(List.of(row))), row)).isEmpty();
@@ -138,7 +141,7 @@ class PublisherTest {
             assertThat(told).hasSize(3).doesNotHaveDuplicates();
             choices.add(Set.copyOf(told));
         }
-        assertThat(choices).as("chosen anew").hasSizeGreaterThan(1);
+        assertThat(choices).as("recipients vary between rounds").hasSizeGreaterThan(1);
         hear(new Message.Rumours(List.of(row)));
         for (int i = 0; i < ROUNDS; i++) {
             assertThat(told(nextRound(), row)).isEmpty();
@@ -146,7 +149,7 @@ class PublisherTest {
     }
 
     @Test
-    void theNextRoundIsAwaitedOnlyWhileThereAreRumours() {
+    void roundsAreScheduledOnlyWhileGossipIsPending() {
         meet();
         untilChildrenHaveFollowedTheMembers();
         ChildRecord row = row("k", 1, 0, this.members.get(1));
@@ -159,7 +162,7 @@ class PublisherTest {
     }
 
     @Test
-    void anOlderRowReplacesNothingAndIsNotPassedOn() {
+    void olderRecordIsNeitherAppliedNorForwarded() {
         meet();
         ChildRecord newer = row("k", 7, 0, this.members.get(2));
         ChildRecord older = row("k", 6, 0, this.members.get(1));
@@ -172,7 +175,7 @@ class PublisherTest {
     }
 
     @Test
-    void aRemovalIsNotUndoneByALateRumour() {
+    void lateGossipDoesNotUndoARemoval() {
         meet();
         ChildRecord removed = row("k", 7, this.now.toEpochMilli());
         hear(new Message.Rumours(List.of(removed)));
@@ -182,10 +185,10 @@ class PublisherTest {
     }
 
     /**
-     * Else a member that has long forgotten the child would bring it back for a while.
+     * Otherwise a member that purged the tombstone long ago would temporarily restore it.
      */
     @Test
-    void aRumourOfARemovalThatIsForgottenEverywhereIsNoNews() {
+    void gossipAboutAnExpiredTombstoneIsIgnored() {
         meet();
         Instant past = this.now.minus(Duration.ofDays(1)).minusSeconds(1);
         ChildRecord forgotten = row("k", 7, past.toEpochMilli());
@@ -196,16 +199,16 @@ class PublisherTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
-    void aNewcomerIsGivenACopyAtOnceUnlessThatIsRestricted(boolean restricted) {
+    void joiningMemberReceivesACopyImmediatelyUnlessInitIsRestricted(boolean restricted) {
         this.coordinator = coordinator(new Gossip(3, restricted, INTERVAL, Gossip.DEFAULT_SYNC_INTERVAL));
         meet();
         hear(new Message.Rows(List.of(row("k", 1, 0, this.members.get(1)))));
         List<Long> nothing = Collections.nCopies(RegistryView.BUCKETS, 0L);
         assertThat(isCopied(hear(new Message.SyncRequest("newcomer", nothing)))).isNotEqualTo(restricted);
         Message empty = new Message.Digest("newcomer", nothing, false);
-        assertThat(isCopied(hear(empty))).as("what may be on its way").isFalse();
+        assertThat(isCopied(hear(empty))).as("records that may be in flight").isFalse();
         this.now = this.now.plus(HubSettings.RETRY_DELAY);
-        assertThat(isCopied(hear(empty))).as("what still differs").isTrue();
+        assertThat(isCopied(hear(empty))).as("records that still differ").isTrue();
     }
 
     private static boolean isCopied(List<Effect> effects) {
@@ -215,7 +218,7 @@ class PublisherTest {
     }
 
     @Test
-    void aStrategyThatThrowsIsReportedAndAllAreTold() {
+    void strategyFailureIsReportedAndTheUpdateIsSentToAllMembers() {
         this.coordinator = coordinator(new Throwing());
         meet();
         ChildRecord row = row("k", 1, 0, this.members.get(1));
@@ -230,7 +233,7 @@ class PublisherTest {
     }
 
     @Test
-    void whoIsNotToldHowOftenToCompareDoesSoAfterTheRetryDelay() {
+    void syncIntervalFallsBackToTheRetryDelayWhenTheStrategyThrows() {
         Forgetful strategy = new Forgetful();
         this.coordinator = coordinator(strategy);
         strategy.broken = true;

@@ -15,7 +15,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member tells of the time in which children follow members. */
+/** Tests the events and status of a redistribution after a membership change. */
 class RebalancingTest {
 
     private static final Member C = OneMember.member("c");
@@ -30,7 +30,7 @@ class RebalancingTest {
     }
 
     @Test
-    void itEndsWhenTheLastChildHasMoved() {
+    void redistributionEndsWhenTheLastChildHasMoved() {
         OneMember one = OneMember.running(OneMember.alone(), 20);
         assertThat(one.isLocked()).isFalse();
         one.join(B);
@@ -38,7 +38,7 @@ class RebalancingTest {
         assertThat(told(one, RedistributionStarted.class))
             .containsExactly(new RedistributionStarted(List.of(B.id()), List.of()));
         one.tickAfter(Duration.ofSeconds(3));
-        assertThat(one.isLocked()).as("while children have yet to end").isTrue();
+        assertThat(one.isLocked()).as("while children are still stopping").isTrue();
         assertThat(one.moveAll(B)).isNotEmpty();
         one.tickAfter(Duration.ofSeconds(2));
         assertThat(one.isLocked()).isFalse();
@@ -49,7 +49,7 @@ class RebalancingTest {
     }
 
     @Test
-    void twoThatOverlapAreOne() {
+    void overlappingRedistributionsEndTogether() {
         OneMember one = OneMember.alone();
         one.join(B);
         one.tickAfter(Duration.ofMillis(800));
@@ -70,7 +70,7 @@ class RebalancingTest {
     }
 
     @Test
-    void itIsGivenUpWhenAChildDoesNotEnd() {
+    void redistributionTimesOutWhenAChildDoesNotStop() {
         OneMember one = OneMember.running(OneMember.alone(), 20);
         one.join(B);
         one.tickAfter(Duration.ofSeconds(59));

@@ -25,7 +25,10 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member that finds children of an earlier life, or a store that refuses. */
+/**
+ * Tests durable children that are restored after a full cluster restart, and writes that
+ * the store rejects.
+ */
 class RestoredChildrenTest {
 
     private static final Duration SETTLE = RecoverySettings.DEFAULT.settle();
@@ -50,7 +53,7 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void childrenWaitUntilTheClusterHasSettledThenStartWithALimit() {
+    void childrenWaitUntilTheClusterHasSettledThenStartAtALimitedRate() {
         find(children(120));
         this.one.tickAfter(SETTLE.minusMillis(1));
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
@@ -65,13 +68,13 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void theyRunUnderEpochsAboveAllThatMayHaveBeenGrantedBefore() {
+    void restoredChildrenRunUnderEpochsAboveAllEarlierOnes() {
         find(recovered(0, 0));
         this.one.tickAfter(SETTLE);
         this.one.answerMap();
         long epoch = this.one.claimInMap(spec(0)).epoch();
         assertThat(epoch).isGreaterThanOrEqualTo((EPOCH / 1024 + 1) * 1024);
-        assertThat(StoredRow.differs(recovered(0, 0), this.one.inMap(spec(0)))).as("the store hears of it").isTrue();
+        assertThat(StoredRow.differs(recovered(0, 0), this.one.inMap(spec(0)))).as("the new epoch is persisted").isTrue();
     }
 
     @Test
@@ -83,7 +86,7 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void aMemberThatStillKnowsTheChildKnowsBetter() {
+    void liveRecordTakesPrecedenceOverARestoredOne() {
         OneMember knowing = OneMember.running(OneMember.alone(), 1);
         ChildRecord known = knowing.inMap(spec(0));
         ChildRecord lost = StoredRow.recovered(known.spec(), known.epoch(), known.version(), known.startId(), 0, 0);
@@ -95,7 +98,7 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void aStartThatTheStoreRefusesIsToldSoAndDoesNotCostTheOthers() {
+    void startRejectedByTheStoreFailsOnlyThatChild() {
         this.one
             .hear(new CoordinatorInput.Start(9, List.of(spec(0), spec(1)), List.of(), false, Duration.ofSeconds(10)));
         this.one.deliverOwn();
@@ -110,7 +113,7 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void aStopThatTheStoreRefusesLeavesTheChildRunning() {
+    void stopRejectedByTheStoreLeavesTheChildRunning() {
         OneMember running = OneMember.running(this.one, 1);
         running.hear(new CoordinatorInput.Stop(9, List.of(spec(0).key()), Duration.ofSeconds(10)));
         refuse(spec(0));
@@ -122,7 +125,7 @@ class RestoredChildrenTest {
     }
 
     @Test
-    void whatFollowsFromTheStateOfAChildIsTriedAgain() {
+    void takeoverRejectedByTheStoreIsRetried() {
         find(recovered(0, 0));
         this.one.tickAfter(SETTLE);
         refuse(spec(0));
@@ -133,7 +136,10 @@ class RestoredChildrenTest {
             .satisfies((start) -> assertThat(start.claim().member()).isEqualTo(A.id()));
     }
 
-    /** The store does not take what is asked for this child; the map answers the rest. */
+    /**
+     * Respond to the pending map call as if the store had rejected the command for this
+     * child only.
+     */
     private void refuse(ChildSpec refused) {
         Effect.CallMap call = this.one.take(Effect.CallMap.class).getFirst();
         List<@Nullable ChildRecord> rows = new ArrayList<>();

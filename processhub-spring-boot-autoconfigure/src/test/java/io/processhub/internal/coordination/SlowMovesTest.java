@@ -24,9 +24,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Children that are slow to move to a newcomer, or cannot: the others do all the same.
- */
+/** Tests that children whose migration is slow or fails do not hold up the others. */
 class SlowMovesTest {
 
     private static final int CHILDREN = 100;
@@ -35,7 +33,7 @@ class SlowMovesTest {
         one.hear(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
     }
 
-    /** Member a with children, as b joins. */
+    /** Create member a with running children, then let b join. */
     private static OneMember joined(MigrationStrategy migration) {
         OneMember one = OneMember.withB(migration);
         one.nodes(A);
@@ -44,7 +42,7 @@ class SlowMovesTest {
         return one;
     }
 
-    /** The children that the newcomer was asked to prepare since the last look. */
+    /** Return the children that b was asked to prepare since the last call. */
     private static List<ChildKey> asked(OneMember one) {
         List<ChildKey> asked = one.sent(B, Message.PrepareChildren.class)
             .stream()
@@ -56,7 +54,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneThatDoesNotEndKeepsNoOtherFromMoving() {
+    void stuckChildDoesNotBlockOtherMoves() {
         OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).singleElement().satisfies((stop) -> stuck(one, stop));
@@ -65,7 +63,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneThatHasNotEndedSinceAnEarlierMoveKeepsNoOtherFromMovingEither() {
+    void childStuckSinceAnEarlierMoveDoesNotBlockOtherMoves() {
         OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).singleElement().satisfies((stop) -> stuck(one, stop));
@@ -81,7 +79,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneThatTakesLongToEndKeepsNoOtherFromMoving() {
+    void slowlyStoppingChildDoesNotBlockOtherMoves() {
         OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).hasSize(1);
@@ -92,7 +90,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whenAChildHasAskedForTimeLongEnoughItMovesAllTheSameAndThereIsAWarning() {
+    void moveIsForcedWithAWarningAfterTheMaximumDeferTime() {
         OneMember one = OneMember.running(
                 OneMember.withB(new HotSwap(Duration.ofSeconds(5), true, Duration.ofSeconds(10), Duration.ZERO, 8)), 1);
         ChildKey key = OneMember.spec(0).key();
@@ -111,7 +109,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoWantsAMoveThatDoesNotHappenIsToldSoAndTheChildStays() {
+    void failedMoveRequestTimesOutAndTheChildStays() {
         OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
         ChildKey key = OneMember.spec(0).key();
         one.hear(new CoordinatorInput.Move(1, key, B.id()));
@@ -128,7 +126,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whereBeansTakeTooLongTheOthersNeedNotGoOneByOne() {
+    void batchSizeGrowsEvenIfBeanPreparationTimesOut() {
         OneMember one = joined(new HotSwap(true));
         assertThat(asked(one)).hasSize(1);
         one.tickAfter(Duration.ofSeconds(10));
@@ -136,7 +134,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whereChildrenAskForTimeTheOthersNeedNotGoOneByOne() {
+    void batchSizeGrowsEvenIfChildrenDeferTheirMoves() {
         OneMember one = joined(new HotSwap(true));
         one.hear(new Message.ChildrenPrepared(B.id(), asked(one), Map.of()));
         assertThat(one.take(Effect.FreezeChild.class)).singleElement()
@@ -145,9 +143,12 @@ class SlowMovesTest {
         assertThat(asked(one)).hasSize(3);
     }
 
-    /** Or a seed of the simulation would play another life in each JVM. */
+    /**
+     * The order must be deterministic, or a simulation seed would behave differently in
+     * each JVM.
+     */
     @Test
-    void childrenThatCannotComeAreToldOfInTheOrderInWhichTheyFailed() {
+    void preparationFailuresKeepTheirOrder() {
         Map<ChildKey, String> failures = new LinkedHashMap<>();
         OneMember.specs(CHILDREN).forEach((spec) -> failures.put(spec.key(), "no such class"));
         assertThat(new Message.ChildrenPrepared(B.id(), List.of(), failures).failures())
@@ -155,7 +156,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whereNewOnesAreNotUpInTimeTheOthersNeedNotGoOneByOne() {
+    void batchSizeGrowsEvenIfNewInstancesDoNotStartInTime() {
         OneMember one = joined(new HotSwap(false));
         one.hear(new Message.ChildrenPrepared(B.id(), asked(one), Map.of()));
         assertThat(one.answerMap()).hasSize(1);
@@ -166,7 +167,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneThatRunsElsewhereBeforeTheMapHasAnsweredIsNotWaitedFor() {
+    void arrivalBeforeTheMapResponseIsNotAwaitedAgain() {
         OneMember one = joined(new ColdSwap());
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
         one.hear(new Message.Arrived(B.id(), first));
@@ -175,7 +176,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneThatRunsTwiceBeforeTheMapHasAnsweredEndsAsAMovedOneAndNotAsADuplicate() {
+    void overlapBeforeTheMapResponseCountsAsAMoveAndNotAsADuplicate() {
         OneMember one = joined(new HotSwap(false));
         List<ChildKey> first = asked(one);
         one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
@@ -189,7 +190,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void oneWhoseStateIsElsewhereBeforeTheMapHasAnsweredIsNotWaitedForEither() {
+    void handoverCompletedBeforeTheMapResponseIsNotAwaitedAgain() {
         OneMember one = joined(new HotSwap(true));
         List<ChildKey> first = asked(one);
         one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
@@ -202,7 +203,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoLeavesDoesNotWaitForThoseThatRunElsewhereBeforeTheMapHasAnswered() {
+    void drainDoesNotWaitForChildrenThatArrivedBeforeTheMapResponse() {
         OneMember one = OneMember.withB(new ColdSwap());
         one.nodes(A);
         OneMember.running(one, 600);
@@ -226,7 +227,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoLeavesDoesNotTakeATargetForSilentBecauseTheMapIs() {
+    void drainDoesNotMistakeASlowMapForAnUnresponsiveTarget() {
         OneMember one = OneMember.withB(new HotSwap(false));
         one.nodes(A);
         OneMember.running(one, 600);
@@ -242,7 +243,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoHasJustComeTakesAChildAsSoonAsItHasItsQuorum() {
+    void joiningMemberPreparesAChildAsSoonAsItHasQuorum() {
         OneMember one = OneMember.under(new MajorityQuorum(1, true));
         assertThat(one.isQuorumHeld()).isFalse();
         one.hear(new Message.PrepareChildren(B.node(), List.of(OneMember.spec(0))));
@@ -253,7 +254,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoHasNoQuorumForLongRefusesAChild() {
+    void memberWithoutQuorumEventuallyRejectsAChild() {
         OneMember one = OneMember.under(new MajorityQuorum(3, true));
         one.hear(new Message.PrepareChildren(B.node(), List.of(OneMember.spec(0))));
         waitAWhile(one);
@@ -269,7 +270,7 @@ class SlowMovesTest {
     }
 
     @Test
-    void whoLeavesWaitsOnlyOnceForAMemberThatStartsNothing() {
+    void drainWaitsOnlyOnceForAMemberThatStartsNothing() {
         OneMember one = OneMember.withB(new ColdSwap(1));
         one.nodes(A);
         OneMember.running(one, CHILDREN);

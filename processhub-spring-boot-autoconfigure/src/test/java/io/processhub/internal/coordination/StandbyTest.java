@@ -25,7 +25,7 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A replica of member a that is active or stands by, while b has the other one. */
+/** Tests the active or standby replica on member a, while b holds the other replica. */
 class StandbyTest {
 
     private static final ChildSpec SPEC = OneMember.spec(0);
@@ -36,7 +36,7 @@ class StandbyTest {
         .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
 
     @Test
-    void itBecomesActiveInOneStepAndGoesOnWhenTheActiveOneIsLost() {
+    void standbyIsPromotedInOneStepWithoutRestartWhenTheActiveReplicaIsLost() {
         standBy();
         this.one.nodes(A);
         assertThat(this.one.answerMap()).flatExtracting(Effect.CallMap::commands)
@@ -49,14 +49,14 @@ class StandbyTest {
     }
 
     @Test
-    void itStandsByWhileTheActiveOneIsThere() {
+    void standbyStaysPassiveWhileTheActiveReplicaRuns() {
         standBy();
         this.one.tickAfter(Duration.ofMinutes(1));
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
     }
 
     @Test
-    void itsEndCountsAlthoughItsEpochHasChangedSince() {
+    void exitOfAPromotedReplicaIsHandledAlthoughItsEpochHasChanged() {
         standBy();
         this.one.hear(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
         this.one.nodes(A);
@@ -68,7 +68,7 @@ class StandbyTest {
     }
 
     @Test
-    void itIsStoppedByTheNameUnderWhichItWasStarted() {
+    void promotedReplicaIsStoppedByItsOriginalEpoch() {
         standBy();
         this.one.nodes(A);
         this.one.answerMap();
@@ -80,7 +80,7 @@ class StandbyTest {
     }
 
     @Test
-    void theActiveOneEndsBeforeTheOtherTakesItsPlace() {
+    void drainStopsTheActiveReplicaBeforePromotingTheStandby() {
         this.one.learns(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
         this.one.all();
         this.one.hear(new CoordinatorInput.Drain());
@@ -91,9 +91,11 @@ class StandbyTest {
         assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
     }
 
-    /** With handover, too, though a third member has no replica yet. */
+    /**
+     * The handover goes to the standby, even though a third member has no replica yet.
+     */
     @Test
-    void itTakesTheStateOverWhenTheActiveOneLeaves() {
+    void standbyReceivesTheStateWhenTheActiveMemberDrains() {
         OneMember leaving = OneMember
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         Member c = OneMember.member("c");
@@ -110,7 +112,7 @@ class StandbyTest {
     }
 
     @Test
-    void anActiveOneWhoseRoleChangesGoesOnAndStandsBy() {
+    void demotedReplicaKeepsRunningAsStandby() {
         this.one.learns(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
         this.one.all();
         ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(this.one.inMap(SPEC));
@@ -120,9 +122,11 @@ class StandbyTest {
         assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
     }
 
-    /** Settings were changed while members were replaced. */
+    /**
+     * Two active replicas occur when a rolling deployment changes the replication model.
+     */
     @Test
-    void ofTwoThatAreActiveTheFirstOwnerStaysSoWhereOneDoesTheWork() {
+    void onlyTheFirstOwnerStaysActiveAfterSwitchingToActivePassive() {
         List<ChildSpec> own = changeAfter(this.one, Role.ACTIVE);
         assertThat(own).isNotEmpty().hasSizeLessThan(CHILDREN);
         assertThat(OneMember.specs(CHILDREN)).allSatisfy((spec) -> assertThat(this.one.inMap(spec).claimOf(A.id()))
@@ -131,7 +135,7 @@ class StandbyTest {
     }
 
     @Test
-    void whoStandsByBecomesActiveWhereAllDoTheWork() {
+    void standbyBecomesActiveAfterSwitchingToActiveActive() {
         OneMember busy = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Replication.Signal.NONE));
         changeAfter(busy, Role.PASSIVE);
         assertThat(OneMember.specs(CHILDREN))
@@ -139,7 +143,8 @@ class StandbyTest {
     }
 
     /**
-     * Members change after a has had these roles; answers which children it owns first.
+     * Give member a replicas with the given role, then change the membership. Return the
+     * children whose first owner is a.
      */
     private static List<ChildSpec> changeAfter(OneMember one, Role role) {
         OneMember.specs(CHILDREN)
@@ -152,7 +157,7 @@ class StandbyTest {
         return OneMember.ownedBy(A, CHILDREN, A, heavier);
     }
 
-    /** b is active, a stands by. */
+    /** Make b the active replica and a the standby. */
     private void standBy() {
         this.one.learns(row(claim(B, 10, Role.ACTIVE), claim(A, 11, Role.PASSIVE)));
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Strategies of an application that was not checked for nulls. */
+/** Tests custom strategies that return {@code null} in violation of their contract. */
 class StrategyCallsTest {
 
     private static final ChildSpec CHILD = OneMember.spec(0);
@@ -45,22 +45,22 @@ class StrategyCallsTest {
     }
 
     @SuppressWarnings("NullAway")
-    static Stream<DistributionStrategy> ownersThatAreNone() {
+    static Stream<DistributionStrategy> strategiesThatReturnNull() {
         return Stream.of((specs, members, copies) -> null,
                 (specs, members, copies) -> Collections.singletonMap(CHILD.key(), null),
                 (specs, members, copies) -> Map.of(CHILD.key(), Arrays.asList((Member) null)));
     }
 
     @ParameterizedTest
-    @MethodSource("ownersThatAreNone")
-    void ownersThatAreNullAreReportedAsAFailure(DistributionStrategy strategy) {
+    @MethodSource("strategiesThatReturnNull")
+    void nullOwnersAreReportedAsAFailure(DistributionStrategy strategy) {
         Map<ChildKey, List<Member>> owners = calls(strategy).owners(List.of(CHILD));
         assertThat(owners).isNull();
         assertReported("the distribution strategy failed");
     }
 
     @Test
-    void ifAMemberToTellIsNullAllAreTold() {
+    void nullRecipientFallsBackToAllMembers() {
         List<Member> others = List.of(OneMember.A, OneMember.B);
         SynchronizationCalls calls = new SynchronizationCalls(new Telling(),
                 new StrategyGuard("synchronization", this.member.outbox()), Duration.ofSeconds(1));

@@ -16,7 +16,10 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Children whose state was opened under a greater epoch than that of their claim. */
+/**
+ * Tests children whose state has been opened under a higher epoch than that of their
+ * claim.
+ */
 class SupersededClaimTest {
 
     private static final ChildSpec CHILD = OneMember.spec(0);
@@ -32,16 +35,16 @@ class SupersededClaimTest {
     }
 
     @Test
-    void ifTheRegistrySaysThatTheChildBelongsHereItGoesOnUnderAGreaterOne() {
+    void childRestartsUnderAHigherEpochIfItStillBelongsHere() {
         supersededAndEnded(4711);
-        assertThat(this.one.take(Effect.StartChild.class)).as("not under the old one").isEmpty();
+        assertThat(this.one.take(Effect.StartChild.class)).as("no restart under the old epoch").isEmpty();
         this.one.answerMap();
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()
             .satisfies((start) -> assertThat(start.claim().epoch()).isEqualTo(4712));
     }
 
     @Test
-    void ifItBelongsToAnotherMemberItEndsHere() {
+    void childStaysStoppedIfAnotherMemberHoldsTheClaim() {
         Claim theirs = new Claim(B.id(), 4711, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         supersededAndEnded(4711);
         this.one.learns(new ChildRecord(CHILD, 4711, 2, List.of(theirs), 7, 0));
@@ -51,7 +54,7 @@ class SupersededClaimTest {
     }
 
     @Test
-    void newsOfAnEarlierIncarnationChangeNothing() {
+    void notificationsForOtherIncarnationsAreIgnored() {
         this.one.hear(new CoordinatorInput.ClaimSuperseded(KEY, 9, 1, 4711),
                 new CoordinatorInput.ClaimSuperseded(KEY, 10, 2, 4711));
         assertThat(this.one.take(Effect.StopChild.class)).isEmpty();

@@ -30,7 +30,7 @@ class TakeoverPaceTest {
 
     @Test
     void nothingIsTakenBeforeTheClusterHasSettled() {
-        assertThat(this.pace.take(START)).as("nobody met").isFalse();
+        assertThat(this.pace.take(START)).as("before any member is known").isFalse();
         this.pace.meet(1, START);
         assertThat(taken(this.pace, 2999)).isZero();
         assertThat(this.pace.next(START)).isEqualTo(at(3000));
@@ -38,12 +38,12 @@ class TakeoverPaceTest {
     }
 
     @Test
-    void aMemberThatComesWhileTheClusterSettlesIsWaitedForAtMostFourTimesAsLong() {
+    void joinsExtendTheSettleTimeToAtMostFourTimesItsLength() {
         this.pace.meet(1, START);
         this.pace.meet(2, at(2000));
         assertThat(this.pace.next(at(2000))).isEqualTo(at(5000));
         this.pace.meet(1, at(3000));
-        assertThat(this.pace.next(at(3000))).as("one that goes").isEqualTo(at(5000));
+        assertThat(this.pace.next(at(3000))).as("a departure does not extend the wait").isEqualTo(at(5000));
         for (int second = 3; second < 12; second++) {
             this.pace.meet(second, at(second * 1000L));
         }
@@ -52,7 +52,7 @@ class TakeoverPaceTest {
     }
 
     @Test
-    void aMemberThatComesLaterIsNotWaitedFor() {
+    void joinAfterTheSettleTimeCausesNoWait() {
         this.pace.meet(1, START);
         this.pace.meet(2, at(3001));
         assertThat(taken(this.pace, 3001)).isPositive();
@@ -60,7 +60,7 @@ class TakeoverPaceTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 3, 10, 500, 7777, 100_000 })
-    void inAnySecondNoMoreAreTakenThanTheRateAllowsAndOneTenthMore(int rate) {
+    void takeoversExceedTheRateByAtMostOneBurst(int rate) {
         TakeoverPace limited = new TakeoverPace(new RecoverySettings(Duration.ZERO, rate));
         limited.meet(1, START);
         int taken = 0;
@@ -71,7 +71,7 @@ class TakeoverPaceTest {
     }
 
     @Test
-    void whatWasNotMadeUseOfIsLost() {
+    void unusedPermitsDoNotAccumulate() {
         this.pace.meet(1, START);
         assertThat(taken(this.pace, 3000)).isEqualTo(50);
         assertThat(taken(this.pace, 60_000)).isEqualTo(50);

@@ -25,8 +25,8 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * More children than are looked at in one round: those that run nowhere come first, those
- * that only are to move wait.
+ * Tests that takeovers have priority over migrations when there are more children than
+ * one reconcile pass can handle.
  */
 class TakeoversFirstTest {
 
@@ -37,11 +37,11 @@ class TakeoversFirstTest {
     private static final List<ChildSpec> BEREFT = IntStream.range(OWN, OWN + 200).mapToObj(OneMember::spec).toList();
 
     @Test
-    void childrenOfAMemberThatIsGoneAreTakenBeforeOneOfOnesOwnMoves() {
+    void childrenOfALostMemberAreTakenOverBeforeLocalChildrenMove() {
         OneMember one = OneMember.running(OneMember.withB(), OWN);
         BEREFT.forEach((spec) -> one.learns(row(spec, claim(B, Role.ACTIVE))));
         joins(one);
-        // most of its own still wait for their look
+        // Most of the local children are still queued for reconciliation.
         assertThat(one.take(Effect.StopChild.class)).isNotEmpty();
         one.all();
         one.nodes(A, C);
@@ -54,7 +54,7 @@ class TakeoversFirstTest {
     }
 
     @Test
-    void replicasOfAMemberThatIsGoneBecomeActiveBeforeOtherReplicasAreLookedAt() {
+    void standbysOfALostMemberArePromotedBeforeOtherReplicasAreReconciled() {
         OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         OneMember.running(one, OWN);
         one.answerMap();
@@ -81,7 +81,7 @@ class TakeoversFirstTest {
         return keys(owned);
     }
 
-    /** In their order. */
+    /** Return the sorted keys. */
     private static List<ChildKey> keys(List<ChildSpec> specs) {
         return OneMember.keys(specs).stream().sorted().toList();
     }

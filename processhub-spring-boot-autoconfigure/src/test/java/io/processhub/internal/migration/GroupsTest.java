@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** How many children go at a time. */
+/** Tests how many children the migration strategies admit at a time. */
 class GroupsTest {
 
     private static void assertNext(MigrationStrategy migration, int moving, int waiting, int next, int leaving) {
@@ -30,7 +30,7 @@ class GroupsTest {
             1     | 1      | 10      | 0    | 10
             600   | 200    | 1000    | 400  | 400
             """, delimiter = '|')
-    void theNextOnesGoWhenMostOfTheLastHaveArrived(int max, int moving, int waiting, int next, int leaving) {
+    void nextBatchStartsWhenMostOfThePreviousBatchHasArrived(int max, int moving, int waiting, int next, int leaving) {
         assertNext(new ColdSwap(max), moving, waiting, next, leaving);
         HotSwap usual = new HotSwap(true);
         assertNext(new HotSwap(usual.retention(), true, usual.timeout(), usual.maxDeferTime(), max), moving, waiting,

@@ -24,20 +24,20 @@ class MoveQueueTest {
         IntStream.range(0, count).forEach((i) -> this.moves.want(ChildKey.of(prefix + i), target, NOW));
     }
 
-    /** Gives it to the newcomer. */
+    /** Record that the child was transferred to the new member. */
     private void leave(ChildKey key) {
         this.moves.gone(key, NEWCOMER, NOW.plusSeconds(3));
         this.moves.end(key);
     }
 
     @Test
-    void aMemberGetsOneChildFirstAndTwoMoreForEachThatRunsThere() {
+    void targetGetsOneChildFirstAndTwoMoreForEachArrival() {
         want("a", 100, NEWCOMER);
         List<ChildKey> first = this.moves.beginSlowly(64, Set.of());
         assertThat(first).hasSize(1);
         assertThat(this.moves.beginSlowly(64, Set.of())).isEmpty();
         first.forEach(this::leave);
-        assertThat(this.moves.beginSlowly(64, Set.of())).as("until it runs there").isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of())).as("before the child has arrived").isEmpty();
         first.forEach(this.moves::arrived);
         List<ChildKey> second = this.moves.beginSlowly(64, Set.of());
         assertThat(second).hasSize(3);
@@ -48,7 +48,7 @@ class MoveQueueTest {
     }
 
     @Test
-    void whoIsSilentGetsMoreAfterAWhile() {
+    void unresponsiveTargetGetsMoreChildrenAfterATimeout() {
         want("a", 100, NEWCOMER);
         this.moves.beginSlowly(64, Set.of()).forEach(this::leave);
         assertThat(this.moves.away(NOW.plusSeconds(2))).isEqualTo(1);
@@ -66,7 +66,7 @@ class MoveQueueTest {
     }
 
     @Test
-    void neverMoreThanTheStrategyAdmits() {
+    void neverStartsMoreMovesThanTheStrategyAdmits() {
         want("a", 10, NEWCOMER);
         want("b", 10, new MemberId("other"));
         assertThat(this.moves.beginSlowly(1, Set.of())).hasSize(1);
@@ -74,7 +74,7 @@ class MoveQueueTest {
     }
 
     @Test
-    void whatArrivedInAnEarlierRedistributionDoesNotCount() {
+    void arrivalsFromAnEarlierRedistributionDoNotCount() {
         want("a", 1, NEWCOMER);
         this.moves.beginSlowly(64, Set.of()).forEach((key) -> {
             leave(key);

@@ -13,7 +13,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Member a, which came after b, and whose settings are others. */
+/** Tests member a, which joined after b and has different settings. */
 class EffectiveSettingsTest {
 
     private final LocalMember member = new LocalMember(A, 0);
@@ -22,7 +22,10 @@ class EffectiveSettingsTest {
 
     private final OwnerStrategies others = new OwnerStrategies(new ConsistentHashing(32), new Singularity());
 
-    /** Knows the strategy of that name only, as a member knows its beans. */
+    /**
+     * Resolves only the strategy named {@code ring}, as a member can resolve only its own
+     * beans.
+     */
     private final EffectiveSettings agreement = new EffectiveSettings(this.member,
             new SharedSettings(Map.of("strategy", "ring", "nodes", "64"), (theirs) -> {
                 if ("ring".equals(theirs.get("strategy"))) {
@@ -46,7 +49,7 @@ class EffectiveSettingsTest {
     }
 
     @Test
-    void theEldestIsFollowedUntilItLeaves() {
+    void followsTheOldestMemberUntilItLeaves() {
         assertThat(meet(B, Map.of("strategy", "ring", "nodes", "32"))).singleElement()
             .asString()
             .contains("nodes is 64 here and 32 on " + B.name());
@@ -56,21 +59,21 @@ class EffectiveSettingsTest {
     }
 
     @Test
-    void whoDoesNotHaveItsStrategyGoesByItsOwnAndSaysSo() {
+    void warnsAndUsesOwnSettingsIfTheOldestMembersStrategyIsUnknown() {
         assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
             .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings", "there is no strategy bean of b"));
         assertThat(this.agreement.strategies()).isSameAs(this.own);
     }
 
     @Test
-    void whoSaysNothingIsTakenToAgree() {
+    void memberThatPublishesNoSettingsIsAssumedToAgree() {
         assertThat(meet(B, Map.of())).isEmpty();
         assertThat(this.agreement.strategies()).isSameAs(this.own);
         assertThat(this.agreement.differences()).isEmpty();
     }
 
     @Test
-    void aPauseNamesWhoDoesNotKnowOfItAndIsToldOfOnce() {
+    void pauseIsLoggedOnceAndNamesMembersThatDoNotSupportIt() {
         meet(B, Map.of());
         this.agreement.pauseMoves(true);
         assertThat(told()).hasSize(2).anySatisfy((line) -> assertThat(line).contains("earlier version", B.name()));
@@ -79,9 +82,9 @@ class EffectiveSettingsTest {
         assertThat(told()).isEmpty();
     }
 
-    /** Newcomers hear of wishes that are long over. */
+    /** Joining members also receive pauses that ended long ago. */
     @Test
-    void whoHearsOfAPauseThatIsOverSaysNothing() {
+    void endedPauseIsNotLogged() {
         assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(5, false)))).isTrue();
         assertThat(told()).isEmpty();
         assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(4, true)))).isFalse();

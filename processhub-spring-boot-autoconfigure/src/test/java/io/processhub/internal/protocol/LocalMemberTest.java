@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class LocalMemberTest {
 
-    /** A row may be lost twice within a second. */
+    /** A record may be lost twice within a second. */
     @Test
     void aFreshEpochIsAboveAThousandGrantsOfTheMillisecondBefore() {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");

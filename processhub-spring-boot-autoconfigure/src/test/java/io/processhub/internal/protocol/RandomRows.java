@@ -17,8 +17,8 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows and commands of all kinds, from a seed. Few members, epochs and versions, so that
- * they often meet.
+ * Generates random registry records and commands from a seed. It uses few members, epochs
+ * and versions, so that values often collide.
  */
 public final class RandomRows {
 
@@ -44,9 +44,7 @@ public final class RandomRows {
         return spec;
     }
 
-    /**
-     * A row as it may stand in the map: members and epochs of its claims are distinct.
-     */
+    /** Return a valid record, whose claims have distinct members and epochs. */
     public ChildRecord row(String key) {
         return row(spec(key));
     }
@@ -85,14 +83,12 @@ public final class RandomRows {
         return MEMBERS.get(this.random.nextInt(MEMBERS.size()));
     }
 
-    /** A command for a child, of any kind; {@code current} is the row it will meet. */
+    /** Return a command of any type, to be applied to {@code current}. */
     RegistryCommand command(String key, @Nullable ChildRecord current) {
         return command(key, current, this.random.nextInt(KINDS));
     }
 
-    /**
-     * A command that the map gets in its daily life: not to forget or to restore a row.
-     */
+    /** Return a command of any type except restore and purge. */
     public RegistryCommand dailyCommand(String key, @Nullable ChildRecord current) {
         return command(key, current, this.random.nextInt(KINDS - 2));
     }

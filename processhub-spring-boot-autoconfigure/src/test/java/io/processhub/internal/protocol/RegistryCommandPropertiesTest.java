@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What holds for every command on every row. A row that is null where it should not be
- * shows in the assertions.
+ * Property-based tests for every command on random records. Null checking is off because
+ * an unexpected {@code null} fails the test anyway.
  */
 @NullUnmarked
 class RegistryCommandPropertiesTest {
@@ -31,12 +31,12 @@ class RegistryCommandPropertiesTest {
     private static final int CASES = LongRun.size(5000, 20_000);
 
     @Test
-    void everyCommandIsAboutItsChild() {
+    void everyCommandReturnsTheKeyOfItsChild() {
         forManyCases((row, command) -> assertThat(command.key()).isEqualTo(KEY));
     }
 
     @Test
-    void applyingACommandTwiceDoesTheSameAsApplyingItOnce() {
+    void commandsAreIdempotent() {
         forManyCases((row, command) -> {
             ChildRecord once = command.apply(row);
             assertThat(command.apply(once)).as("%s twice on %s", command, row).isSameAs(once);
@@ -44,7 +44,7 @@ class RegistryCommandPropertiesTest {
     }
 
     @Test
-    void everyChangeMakesANewerRow() {
+    void everyChangeProducesANewerRecord() {
         forManyCases((row, command) -> {
             ChildRecord next = command.apply(row);
             if (row != null && next != null && next != row) {
@@ -56,7 +56,7 @@ class RegistryCommandPropertiesTest {
     }
 
     @Test
-    void whatChangesNothingAnswersTheSameRow() {
+    void commandWithoutEffectReturnsTheSameInstance() {
         forManyCases((row, command) -> {
             ChildRecord next = command.apply(row);
             assertThat(next == row || next == null || !next.equals(row)).as("%s on %s", command, row).isTrue();
@@ -96,7 +96,7 @@ class RegistryCommandPropertiesTest {
     }
 
     @Test
-    void theRandomCasesContainEveryCommandInEffectAndInVain() {
+    void randomCasesCoverEveryCommandWithAndWithoutEffect() {
         Map<String, Set<Boolean>> seen = new TreeMap<>();
         forManyCases((row, command) -> seen.computeIfAbsent(command.getClass().getSimpleName(), (k) -> new HashSet<>())
             .add(command.apply(row) != row));

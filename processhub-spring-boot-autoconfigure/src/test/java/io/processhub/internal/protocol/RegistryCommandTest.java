@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A row that is null where it should not be shows in the assertions. */
+/**
+ * Tests each registry command. Null checking is off because an unexpected {@code null}
+ * fails the test anyway.
+ */
 @NullUnmarked
 class RegistryCommandTest {
 
@@ -38,7 +41,7 @@ class RegistryCommandTest {
 
     private static final MemberId C = new MemberId("c");
 
-    /** Epoch 10, version 5, a runs it. */
+    /** A record at epoch 10 and version 5 that member a holds. */
     private static final ChildRecord HELD_BY_A = row(10, 5, 0, claim(A, 10));
 
     private static final ChildRecord FREE = row(10, 5, 0);
@@ -53,7 +56,7 @@ class RegistryCommandTest {
         private final Create create = new Create(SPEC, 7, B, Role.ACTIVE, 3, false);
 
         @Test
-        void writesTheFirstRowWithAClaim() {
+        void createsARecordWithAClaim() {
             assertThat(this.create.apply(null)).isEqualTo(new ChildRecord(SPEC, 3, 1,
                     List.of(new Claim(B, 3, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 7, 0));
         }
@@ -70,7 +73,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void goesOnFromTheEpochOfATombstone() {
+        void continuesFromTheEpochOfATombstone() {
             ChildRecord again = this.create.apply(TOMBSTONE);
             assertThat(again.isRemoved()).isFalse();
             assertThat(again.epoch()).isEqualTo(11);
@@ -79,7 +82,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void goesOnFromTheFreshEpochIfThatIsGreater() {
+        void usesTheFreshEpochIfItIsGreater() {
             assertThat(new Create(SPEC, 7, B, Role.ACTIVE, 5000, false).apply(TOMBSTONE).epoch()).isEqualTo(5000);
         }
 
@@ -89,7 +92,7 @@ class RegistryCommandTest {
     class TakeTest {
 
         @Test
-        void replacesTheClaimOfAMemberThatIsGoneByOneOfTheNextEpoch() {
+        void replacesTheClaimOfADepartedMemberUnderTheNextEpoch() {
             ChildRecord taken = take(10, Set.of(A)).apply(HELD_BY_A);
             assertThat(taken.claims()).containsExactly(claim(B, 11));
             assertThat(taken.epoch()).isEqualTo(11);
@@ -102,25 +105,25 @@ class RegistryCommandTest {
         }
 
         @Test
-        void takesNothingFromAMemberThatLives() {
+        void doesNotTakeTheClaimOfALiveMember() {
             assertThat(take(10, Set.of(C)).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
         }
 
         @Test
-        void takesNothingIfAnotherOneWasFaster() {
+        void doesNothingIfTheExpectedEpochDiffers() {
             assertThat(take(9, Set.of(A)).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
             assertThat(take(11, Set.of(A)).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
         }
 
         @Test
-        void takesNothingOfAStoppedOrUnknownChild() {
+        void doesNothingForAStoppedOrUnknownChild() {
             assertThat(take(10, Set.of(A)).apply(STOPPING_ON_A)).isSameAs(STOPPING_ON_A);
             assertThat(take(10, Set.of()).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
             assertThat(take(10, Set.of(A)).apply(null)).isNull();
         }
 
         @Test
-        void takesNothingTwice() {
+        void doesNothingIfTheMemberAlreadyHasAClaim() {
             ChildRecord held = row(10, 5, 0, claim(B, 10));
             assertThat(take(10, Set.of(B)).apply(held)).isSameAs(held);
         }
@@ -152,21 +155,21 @@ class RegistryCommandTest {
         }
 
         @Test
-        void ofAStoppedChildOnlyGivesTheClaimUp() {
+        void onlyReleasesTheClaimOfAStoppedChild() {
             ChildRecord released = new Transfer(KEY, A, 10, B, 0).apply(STOPPING_ON_A);
             assertThat(released).isEqualTo(row(10, 6, 99));
             assertThat(released.isSettled()).isTrue();
         }
 
         @Test
-        void aParkedChildGetsAnotherTryAndKeepsItsError() {
+        void unparksAChildAndKeepsItsError() {
             Claim parked = claim(A, 10).with(Claim.State.FAILED, 4, "boom");
             Claim moved = new Transfer(KEY, A, 10, B, 0).apply(row(10, 5, 0, parked)).claimOf(B);
             assertThat(moved).isEqualTo(new Claim(B, 11, Role.ACTIVE, Claim.State.RUNNING, 1, "boom"));
         }
 
         @Test
-        void anyOtherChildRunsAtItsNewPlace() {
+        void resetsOtherStatesToRunning() {
             for (Claim.State state : Set.of(Claim.State.STARTING, Claim.State.RESTARTING, Claim.State.STUCK)) {
                 ChildRecord before = row(10, 5, 0, claim(A, 10).with(state, 4, null));
                 assertThat(new Transfer(KEY, A, 10, B, 0).apply(before).claimOf(B).state())
@@ -188,7 +191,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void theNewHolderHasThePlaceInTheRoles() {
+        void preservesTheRole() {
             ChildRecord passive = row(10, 5, 0, new Claim(A, 10, Role.PASSIVE, Claim.State.RUNNING, 1, null));
             assertThat(new Transfer(KEY, A, 10, B, 0).apply(passive).claimOf(B).role()).isEqualTo(Role.PASSIVE);
         }
@@ -199,13 +202,13 @@ class RegistryCommandTest {
     class UpdateTest {
 
         @Test
-        void reportsHowAReplicaFares() {
+        void recordsTheStateOfAReplica() {
             ChildRecord updated = new Update(KEY, A, 10, Claim.State.RESTARTING, 2, "boom").apply(HELD_BY_A);
             assertThat(updated).isEqualTo(row(10, 6, 0, claim(A, 10).with(Claim.State.RESTARTING, 2, "boom")));
         }
 
         @Test
-        void changesNothingIfThereIsNoNews() {
+        void doesNothingIfTheStateIsUnchanged() {
             assertThat(new Update(KEY, A, 10, Claim.State.RUNNING, 1, null).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
         }
 
@@ -233,7 +236,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void whatIsStoppedOrUnknownStaysAsItIs() {
+        void doesNothingForAStoppedOrUnknownChild() {
             assertThat(new Remove(KEY, 100).apply(STOPPING_ON_A)).isSameAs(STOPPING_ON_A);
             assertThat(new Remove(KEY, 100).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
             assertThat(new Remove(KEY, 100).apply(null)).isNull();
@@ -250,7 +253,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void ofAStoppedChildNothingIsKeptButWhatKeepsItStopped() {
+        void tombstoneDropsTagsAndMetadata() {
             ChildSpec large = SPEC.tag("fx").metadata("desk", "London");
             ChildRecord held = new ChildRecord(large, 10, 5, HELD_BY_A.claims(), 7, 0);
             assertThat(new Remove(KEY, 77).apply(held).spec()).isEqualTo(large);
@@ -258,7 +261,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void ofAStoppedChildKeepsTheTimeOfTheStop() {
+        void keepsTheRemovalTimeOfAStoppedChild() {
             assertThat(new Complete(KEY, A, 10, 777).apply(STOPPING_ON_A)).isEqualTo(row(10, 6, 99));
         }
 
@@ -275,24 +278,24 @@ class RegistryCommandTest {
     class RestoreTest {
 
         @Test
-        void ofALostRowLeavesRoomForGrantsThatNobodyHasSeen() {
+        void raisesTheEpochOfALostRecordAboveUnseenGrants() {
             ChildRecord restored = new Restore(HELD_BY_A, 50).apply(null);
             assertThat(restored).isEqualTo(row(50, 6, 0, claim(A, 10)));
         }
 
         @Test
-        void ofALostRowNeverGoesBack() {
+        void neverLowersTheEpoch() {
             assertThat(new Restore(HELD_BY_A, 1).apply(null).epoch()).isEqualTo(10);
         }
 
         @Test
-        void ofALostTombstoneBringsItBackAsItWas() {
+        void restoresALostTombstoneUnchanged() {
             assertThat(new Restore(TOMBSTONE, 5_000_000).apply(null)).isEqualTo(TOMBSTONE);
             assertThat(new Restore(STOPPING_ON_A, 5_000_000).apply(null)).isEqualTo(STOPPING_ON_A);
         }
 
         @Test
-        void outdoesAnOlderRowThatWasWrittenAfterALoss() {
+        void replacesAnOlderRecordWrittenAfterTheLoss() {
             ChildRecord restored = new Restore(HELD_BY_A, 5_000_000).apply(row(10, 4, 0));
             assertThat(restored.epoch()).isEqualTo(5_000_000);
             assertThat(restored.claims()).isEqualTo(HELD_BY_A.claims());
@@ -300,7 +303,7 @@ class RegistryCommandTest {
         }
 
         @Test
-        void leavesANewerRowAsItIs() {
+        void keepsANewerRecord() {
             ChildRecord newer = row(11, 1, 0, claim(C, 11));
             assertThat(new Restore(HELD_BY_A, 1).apply(newer)).isSameAs(newer);
         }
@@ -311,18 +314,18 @@ class RegistryCommandTest {
     class PurgeTest {
 
         @Test
-        void forgetsATombstoneToWhichNothingHasHappened() {
+        void deletesAnUnchangedTombstone() {
             assertThat(new Purge(KEY, 10, 5).apply(TOMBSTONE)).isNull();
         }
 
         @Test
-        void leavesWhatHasChangedSince() {
+        void keepsATombstoneThatHasChanged() {
             assertThat(new Purge(KEY, 10, 4).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
             assertThat(new Purge(KEY, 9, 5).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
         }
 
         @Test
-        void leavesWhatRunsOrMayStillRun() {
+        void keepsAChildThatMayStillRun() {
             assertThat(new Purge(KEY, 10, 5).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
             assertThat(new Purge(KEY, 10, 5).apply(FREE)).isSameAs(FREE);
             assertThat(new Purge(KEY, 10, 5).apply(STOPPING_ON_A)).isSameAs(STOPPING_ON_A);

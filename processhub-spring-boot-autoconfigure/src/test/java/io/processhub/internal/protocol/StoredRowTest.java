@@ -23,19 +23,22 @@ class StoredRowTest {
     @ParameterizedTest(name = "epoch {0}, start {1}, removed at {2}: {3}")
     @CsvSource({ "2048, 7, 0, false", "3071, 7, 0, false", "3072, 7, 0, true", "2047, 7, 0, true", "2048, 8, 0, true",
             "2048, 7, 99, true" })
-    void theStoreHearsOfStartsStopsAndEpochsOfAnotherBlock(long epoch, long startId, long removedAt, boolean differs) {
+    void startsStopsAndNewEpochBlocksArePersisted(long epoch, long startId, long removedAt, boolean differs) {
         assertThat(StoredRow.differs(row(2048, 1, 7, 0), row(epoch, 2, startId, removedAt))).isEqualTo(differs);
     }
 
     @Test
-    void theStoreHearsOfANewChild() {
+    void newChildIsPersisted() {
         assertThat(StoredRow.differs(null, row(2048, 1, 7, 0))).isTrue();
     }
 
-    /** Whatever was granted since the row was stored, the next life begins above it. */
+    /**
+     * Epochs within one block are not persisted, so a restored record must skip the rest
+     * of the block.
+     */
     @ParameterizedTest
     @CsvSource({ "2048", "2049", "3071", "0", "4503599627370496" })
-    void anotherLifeBeginsAboveEveryEpochThatNeededNoStore(long stored) {
+    void restoredRecordContinuesAboveEveryUnpersistedEpoch(long stored) {
         long granted = stored;
         while (!StoredRow.differs(row(stored, 1, 7, 0), row(granted + 1, 2, 7, 0))) {
             granted++;
@@ -46,9 +49,12 @@ class StoredRowTest {
         assertThat(StoredRow.nextEpoch(row(stored, 1, 7, 0), Long.MAX_VALUE)).isEqualTo(stored + 1);
     }
 
-    /** Else it would get an epoch that was granted in the life before. */
+    /**
+     * Otherwise the child would get an epoch that was granted before the cluster
+     * restarted.
+     */
     @Test
-    void aRowThatHasComeBackIsStillKnownForOneWhenItsSpecWasChanged() {
+    void restoredRecordIsStillRecognizedAfterASpecChange() {
         ChildRecord recovered = StoredRow.recovered(spec(0), 2048, 5, 7, 0, 0);
         assertThat(new RegistryCommand.ChangeSpec(spec(0).tag("changed"), 9).apply(recovered))
             .satisfies((row) -> assertThat(StoredRow.isRecovered(row)).isTrue())
@@ -56,7 +62,7 @@ class StoredRowTest {
     }
 
     @Test
-    void aRowThatComesBackIsOlderThanAnyOfItsEpochUnlessTheChildWasStopped() {
+    void restoredRecordIsOlderThanAnyOfItsEpochUnlessTheChildWasStopped() {
         ChildRecord recovered = StoredRow.recovered(spec(0), 2048, 5, 7, 0, 0);
         assertThat(recovered.claims()).isEmpty();
         assertThat(StoredRow.isRecovered(recovered)).isTrue();

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Strategies of the application too hear only of members that can run the children. */
+/**
+ * Tests that a custom distribution strategy sees only the members that have the child's
+ * type.
+ */
 class TypeFilteringDistributionTest {
 
     private static final Member OLD = member("old", Set.of("feed"));
@@ -29,7 +32,7 @@ class TypeFilteringDistributionTest {
 
     private static final ChildSpec UNKNOWN = ChildSpec.of("u", "unknown", null);
 
-    /** Gives everything to the first members, and fails if there is none. */
+    /** Assigns every child to the first members, and fails if there are none. */
     private final DistributionStrategy strategy = new TypeFilteringDistribution(
             (Collection<ChildSpec> specs, List<Member> members, int copies) -> specs.stream()
                 .collect(Collectors.toMap(ChildSpec::key,
@@ -73,13 +76,13 @@ class TypeFilteringDistributionTest {
     }
 
     @Test
-    void whatNobodyCanRunIsRefused() {
+    void childIsRejectedIfNoMemberHasItsType() {
         assertThat(this.strategy.refusals(List.of(FEED, REPORT, UNKNOWN), new Two(List.of(OLD, NEW))))
             .isEqualTo(Map.of(UNKNOWN.key(), "no member that accepts children has its type 'unknown'"));
     }
 
     @Test
-    void whoHasNotSaidWhatItKnowsMayKnowAll() {
+    void memberThatReportsNoTypesIsAssumedToHaveAll() {
         Member silent = new Member(new MemberId("silent"), "silent", "silent");
         assertThat(this.strategy.owners(List.of(UNKNOWN), new Two(List.of(OLD, silent))))
             .isEqualTo(Map.of(UNKNOWN.key(), List.of(silent)));

@@ -48,7 +48,8 @@ class GrantTableTest {
     }
 
     /**
-     * What the voter contests when a member says that it holds the child; 0 gives it up.
+     * Renew the holder's grant, or release it with epoch 0, and return the grants that
+     * the voter contests.
      */
     private Map<ChildKey, Long> renew(MemberId holder, long epoch) {
         return renew(holder, Map.of(KEY, epoch));
@@ -82,7 +83,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aChildIsKeptForItsHolderAsLongAsThatIsHeard() {
+    void childIsReservedWhileItsHolderKeepsRenewing() {
         assertThat(grants(ANN, 5)).isTrue();
         for (int i = 0; i < 10; i++) {
             assertThat(renew(ANN, 5)).isEmpty();
@@ -96,7 +97,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aHolderThatAsksForALaterEpochIsNotSilentMeanwhile() {
+    void renewalKeepsTheReservationWhileAHigherEpochIsRequested() {
         grants(ANN, 5);
         renew(ANN, 5);
         assertThat(grants(ANN, 6)).isTrue();
@@ -106,19 +107,19 @@ class GrantTableTest {
     }
 
     @Test
-    void whatIsHandedOverIsNotConfirmedUnderAnOldEpoch() {
+    void transferredChildIsNotConfirmedUnderAnOldEpoch() {
         grants(ANN, 5);
         renew(ANN, 5);
         this.now = this.now.plus(PATIENCE);
         grants(BOB, 6);
         renew(BOB, 6);
         assertThat(ask(BOB, ANN, 7)).isEmpty();
-        assertThat(renew(ANN, Map.of())).as("while it says it holds the old one").containsKey(KEY);
+        assertThat(renew(ANN, Map.of())).as("while it still reports the old epoch").containsKey(KEY);
         assertThat(renew(ANN, 7)).isEmpty();
     }
 
     @Test
-    void whatIsWithdrawnComesBackAsItWas() {
+    void withdrawalRestoresThePreviousGrant() {
         grants(ANN, 5);
         renew(ANN, 5);
         assertThat(ask(ANN, BOB, 6)).isEmpty();
@@ -128,7 +129,7 @@ class GrantTableTest {
     }
 
     @Test
-    void whatWasGivenUpMeanwhileComesBackFree() {
+    void withdrawalLeavesTheChildFreeIfThePreviousGrantWasReleased() {
         grants(ANN, 5);
         renew(ANN, 5);
         ask(ANN, BOB, 6);
@@ -138,7 +139,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aWithdrawalThatComesLateDoesNotUndoALaterRequest() {
+    void lateWithdrawalDoesNotUndoALaterRequest() {
         grants(ANN, 5);
         renew(ANN, 5);
         this.now = this.now.plus(PATIENCE);
@@ -151,7 +152,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aRequestThatWasWithdrawnBeforeItArrivedIsRefused() {
+    void requestWithdrawnBeforeItArrivesIsRejected() {
         withdraw(ANN, 7, 5);
         this.sequence = 6;
         assertThat(grants(ANN, 5)).isFalse();
@@ -159,7 +160,7 @@ class GrantTableTest {
     }
 
     @Test
-    void oneThatHasForgottenConfirmsNothingOfBefore() {
+    void voterThatLostItsStateConfirmsNoEarlierEpoch() {
         this.table.learn(List.of(new VotingMessage.Grant(KEY, 5, ANN)), this.now);
         this.table.forgetUpTo(8);
         assertThat(renew(ANN, 5)).containsKey(KEY);
@@ -169,7 +170,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aNewVoterLearnsAlsoWhatWouldComeBack() {
+    void newVoterAlsoLearnsTheGrantThatAWithdrawalRestores() {
         GrantTable reader = new GrantTable(PATIENCE);
         grants(ANN, 5);
         renew(ANN, 5);
@@ -182,7 +183,7 @@ class GrantTableTest {
     }
 
     @Test
-    void onlyWhatNobodyHoldsAndNobodyKnowsIsForgotten() {
+    void onlyReleasedGrantsOfUnknownChildrenArePurged() {
         grants(ANN, 5);
         renew(ANN, 5);
         Instant later = this.now.plusSeconds(1);
@@ -197,7 +198,7 @@ class GrantTableTest {
     }
 
     @Test
-    void aRequestThatComesWhenAllIsOverIsForgotten() {
+    void requestThatArrivesAfterTheReleaseIsEventuallyPurged() {
         grants(ANN, 5);
         renew(ANN, 5);
         renew(ANN, 0);

@@ -26,7 +26,7 @@ import static io.processhub.internal.coordination.OneMember.A;
 import static io.processhub.internal.coordination.OneMember.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Member a asks three voters, of whom one is lost, for a child. */
+/** Tests how member a requests a grant from three voters, one of which is down. */
 class GrantsTest {
 
     private static final ChildKey KEY = ChildKey.of("child");
@@ -77,9 +77,9 @@ class GrantsTest {
                     new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL)));
     }
 
-    /** They have heard two members in different orders. */
+    /** The voters received the requests of two members in different orders. */
     @Test
-    void votersThatDisagreeAreAskedAgainAsSoonAsAllWhoAreHereHaveAnswered() {
+    void splitVoteIsRetriedAsSoonAsAllLiveVotersHaveResponded() {
         long sequence = ask().getFirst().sequence();
         answer(A, sequence, Map.of());
         assertThat(sent(VotingMessage.GrantWithdrawal.class)).isEmpty();
@@ -94,7 +94,7 @@ class GrantsTest {
         assertThat(this.quorum.lease().epochOf(KEY)).isEqualTo(second.grants().get(KEY));
     }
 
-    /** What is sent is not kept. */
+    /** Measure the retained entries, excluding outgoing messages. */
     private Map<String, Integer> remembered() {
         this.member.outbox().take((rows) -> List.of());
         return Footprint.of(this.quorum);
@@ -109,7 +109,7 @@ class GrantsTest {
     }
 
     @Test
-    void childrenThatNobodyNeedsAnyMoreLeaveNothingBehind() {
+    void unneededGrantsLeakNoMemory() {
         Map<String, Integer> before = remembered();
         for (int i = 0; i < 100; i++) {
             ChildKey refused = ChildKey.of("refused-" + i);
@@ -131,7 +131,7 @@ class GrantsTest {
     }
 
     @Test
-    void votersThatAreGoneLeaveNothingBehind() {
+    void departedVotersLeakNoMemory() {
         hearOnce(1);
         Map<String, Integer> before = remembered();
         hearOnce(100);
@@ -157,7 +157,7 @@ class GrantsTest {
 
         @Override
         public void offered(ChildKey key) {
-            // nobody is here
+            // This stub has no children.
         }
 
     }

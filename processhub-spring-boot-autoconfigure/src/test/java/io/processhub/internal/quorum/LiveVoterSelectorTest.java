@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.internal.coordination.OneMember.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Member a looks who is here, where an arbiter says who votes. */
+/** Tests how member a checks which voters are responsive under a database arbiter. */
 class LiveVoterSelectorTest {
 
     private static final Term TERM = new Term(1, "", 0);
@@ -64,9 +64,12 @@ class LiveVoterSelectorTest {
                 new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ZERO));
     }
 
-    /** Each look finds somebody who is about to be missed. */
+    /**
+     * Every check finds a voter that is about to time out, and so schedules another
+     * check.
+     */
     @Test
-    void itLooksNoMoreOftenTheLongerAnswersAreLate() {
+    void checkRateDoesNotGrowWhileResponsesStayLate() {
         for (int millis = 0; millis < 20_000; millis += 10) {
             this.member.itIs(this.member.now().plusMillis(10));
             for (int i = 0; i < OTHERS.size(); i++) {

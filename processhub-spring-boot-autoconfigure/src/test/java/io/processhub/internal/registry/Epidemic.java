@@ -18,8 +18,8 @@ import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.StrategyGuard;
 
 /**
- * The spread of one row among many members, round by round: the rumours and views of the
- * hub itself, messages that arrive in the round in which they are sent or not at all.
+ * Simulates how gossip spreads one record among many members, using the hub's own gossip
+ * and view classes. A message either arrives in the round in which it is sent or is lost.
  */
 final class Epidemic {
 
@@ -43,13 +43,12 @@ final class Epidemic {
     }
 
     /**
-     * What became of a row.
-     *
-     * @param reached members that know it in the end
-     * @param lastReached round in which the last one of them heard of it
-     * @param silent round after which nobody passed it on
-     * @param copies messages with it
-     * @param mostCopies of these, sent by one member
+     * The result of one run.
+     * @param reached the number of members that received the record
+     * @param lastReached the round in which the last of them received it
+     * @param silent the last round in which a member forwarded it
+     * @param copies the total number of messages
+     * @param mostCopies the maximum number of messages sent by one member
      */
     record Course(int reached, int lastReached, int silent, int copies, int mostCopies) {
     }
@@ -77,8 +76,8 @@ final class Epidemic {
     }
 
     /**
-     * Plays the life of a row that the first member writes.
-     * @param loss share of the messages that is lost
+     * Spread a record that the first member writes.
+     * @param loss the fraction of messages that are lost
      */
     Course play(long seed, double loss) {
         Random random = new Random(seed);
@@ -105,7 +104,7 @@ final class Epidemic {
                 people.stream().mapToInt((person) -> person.sent).max().orElseThrow());
     }
 
-    /** What everyone says in a round, before anyone has heard it. */
+    /** Collect all messages of a round before any is delivered. */
     private List<Effect.Send> sends(List<Person> people) {
         List<Effect.Send> sends = new ArrayList<>();
         for (int i = 0; i < people.size(); i++) {

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.TestInstance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** That news reach all in O(log n) rounds, and what it costs: {@code docs/gossip.md}. */
+/**
+ * Verifies that gossip reaches all members in O(log n) rounds, and measures the costs
+ * listed in {@code docs/gossip.md}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GossipConvergenceTest {
 
@@ -30,12 +33,15 @@ class GossipConvergenceTest {
 
     private static final int[] SIZES = Arrays.copyOf(new int[] { 10, 100, 1000 }, LongRun.size(2, 3));
 
-    /** The same seeds in every run: the document has the statistics of this sample. */
+    /**
+     * The number of runs per sample. The seeds are fixed, because the documentation lists
+     * the statistics of these runs.
+     */
     private static final int LIVES = 200;
 
     private final List<Sample> samples = new ArrayList<>();
 
-    /** Lives of rows in a cluster of one size, with one share of lost messages. */
+    /** The runs for one cluster size and message loss rate. */
     private record Sample(int members, double loss, List<Course> courses) {
 
         static Sample of(int members, double loss) {
@@ -52,7 +58,7 @@ class GossipConvergenceTest {
             return this.courses.stream().mapToInt(number).max().orElseThrow();
         }
 
-        /** Lives in which somebody did not hear of the row. */
+        /** Return the number of runs in which some member did not receive the record. */
         long incomplete() {
             return this.courses.stream().filter((course) -> course.reached() < this.members).count();
         }
@@ -77,7 +83,7 @@ class GossipConvergenceTest {
     }
 
     @Test
-    void newsReachAllInRoundsThatGrowWithTheLogarithmOfTheMembers() {
+    void roundsGrowLogarithmicallyWithTheNumberOfMembers() {
         for (Sample sample : samples()) {
             double logarithm = Math.log(sample.members()) / Math.log(2);
             assertThat((double) sample.most(Course::lastReached)).as("rounds of %s members", sample.members())
@@ -85,7 +91,6 @@ class GossipConvergenceTest {
         }
     }
 
-    /** Ten times as many members: some rounds more, not ten times as many. */
     @Test
     void tenTimesAsManyMembersNeedOneToThreeRoundsMore() {
         List<Sample> lossless = samples().stream().filter((sample) -> sample.loss() == 0).toList();
@@ -104,7 +109,7 @@ class GossipConvergenceTest {
     }
 
     @Test
-    void fewRowsMissAnybodyAndFewAreMissed() {
+    void fewRunsMissAnyMemberAndFewMembersAreMissed() {
         for (Sample sample : samples()) {
             assertThat(sample.incomplete()).as("%s members", sample.members())
                 .isLessThan((sample.loss() == 0) ? LIVES / 50 : LIVES / 5);
@@ -112,9 +117,11 @@ class GossipConvergenceTest {
         }
     }
 
-    /** To see that it takes the rounds, and that this test can fail. */
+    /**
+     * A control that shows that multiple rounds are needed and that these tests can fail.
+     */
     @Test
-    void ifEachMemberPassedItOnButOnceSomebodyWouldMostlyBeMissed() {
+    void singleRoundDoesNotReachAllMembers() {
         Seeds.play(10, (seed) -> {
             Epidemic epidemic = new Epidemic(1000, new OneRound(new Gossip()));
             assertThat(epidemic.play(seed, 0).reached()).isLessThan(1000);
@@ -141,7 +148,7 @@ class GossipConvergenceTest {
     }
 
     @Test
-    void theDocumentSaysWhatWasMeasured() throws IOException {
+    void documentedTableMatchesTheMeasurements() throws IOException {
         String table = String.join("\n", samples().stream().map(Sample::line).toList());
         assertThat(Files.readString(DOCUMENT)).contains(table);
     }

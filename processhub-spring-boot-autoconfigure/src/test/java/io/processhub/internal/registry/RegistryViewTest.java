@@ -77,7 +77,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void aStoppedChildIsFoundNowhereButItsRowIsRemembered() {
+    void stoppedChildIsHiddenFromLookupsButItsTombstoneIsKept() {
         ChildRecord row = row("a", 1, A, "red");
         this.view.apply(row);
         ChildRecord tombstone = stopped(row);
@@ -91,7 +91,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void aTombstoneKeepsLateNewsFromBringingTheChildBack() {
+    void tombstonePreventsALateUpdateFromRevivingTheChild() {
         ChildRecord row = row("a", 1, A, "red");
         this.view.apply(stopped(row));
         assertThat(this.view.apply(row)).isFalse();
@@ -111,7 +111,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void aForgottenTombstoneLeavesNothingBehind() {
+    void purgedTombstoneLeavesNothingBehind() {
         ChildRecord tombstone = settled(row("a", 1, A));
         this.view.apply(tombstone);
         this.view.forget(tombstone.key());
@@ -152,7 +152,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void anOlderRowNeverReplacesANewerOne() {
+    void olderRecordNeverReplacesANewerOne() {
         Seeds.play(5_000, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildSpec spec = random.spec("k");
@@ -166,7 +166,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void inWhateverOrderRowsArriveTheNewestOneStays() {
+    void newestRecordWinsRegardlessOfArrivalOrder() {
         Seeds.play(500, (seed) -> {
             RandomRows random = new RandomRows(seed);
             ChildSpec spec = random.spec("k");
@@ -209,7 +209,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void viewsOfTheSameRowsHaveTheSameDigestInWhateverOrderTheyCame() {
+    void digestIsIndependentOfArrivalOrder() {
         Seeds.play(50, (seed) -> {
             RandomRows random = new RandomRows(seed);
             List<ChildRecord> news = history(random);
@@ -239,7 +239,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void aViewThatLacksTwoRowsWithSimilarNamesHasAnotherDigest() {
+    void keysWithEqualHashCodesDoNotCancelOutInTheDigest() {
         assertThat("user-Aa").hasSameHashCodeAs("user-BB");
         List<ChildRecord> rows = List.of(row("user-Aa", 1, A), row("user-BB", 1, A));
         assertThat(RegistryView.digest(rows)).isNotZero();
@@ -248,7 +248,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void rowsWhoseHoldersAndEpochsDifferByAsMuchHaveOtherDigests() {
+    void offsettingHolderAndEpochDifferencesChangeTheDigest() {
         assertThat(RegistryView.digest(List.of(heldBy(A, 2)))).isNotEqualTo(RegistryView.digest(List.of(heldBy(B, 1))));
     }
 
@@ -258,7 +258,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void aDigestTellsWhichRowsDiffer() {
+    void digestIdentifiesTheBucketThatDiffers() {
         List<ChildRecord> rows = new ArrayList<>();
         IntStream.range(0, 2000).forEach((i) -> rows.add(row("k" + i, 1, A)));
         RegistryView other = viewOf(rows);
@@ -275,7 +275,7 @@ class RegistryViewTest {
     }
 
     @Test
-    void rowsAreSpreadOverTheBuckets() {
+    void recordsAreSpreadOverTheBuckets() {
         IntStream.range(0, 25_600).forEach((i) -> this.view.apply(row("monitor-" + i, 1, A)));
         for (int bucket = 0; bucket < RegistryView.BUCKETS; bucket++) {
             BitSet one = new BitSet();
@@ -284,7 +284,7 @@ class RegistryViewTest {
         }
     }
 
-    /** What may have happened to some children, one change after the other. */
+    /** Generate a valid sequence of record changes for 20 children. */
     private static List<ChildRecord> history(RandomRows random) {
         List<ChildRecord> news = new ArrayList<>();
         for (int child = 0; child < 20; child++) {
@@ -296,8 +296,8 @@ class RegistryViewTest {
                 boolean isNew = row == null || row.isRemoved() || next == null || next.startId() != row.startId();
                 if (next != null && revisions.merge(next.startId(), next.revision(), Math::max) > next.revision()
                         && isNew) {
-                    // a start whose id was drawn twice would inherit the changed spec of
-                    // the first one
+                    // A start that reuses a start ID would inherit the earlier start's
+                    // updated spec.
                     continue;
                 }
                 if (next != null && next != row) {

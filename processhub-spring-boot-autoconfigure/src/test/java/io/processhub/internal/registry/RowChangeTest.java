@@ -22,7 +22,7 @@ import static io.processhub.internal.coordination.OneMember.B;
 import static io.processhub.internal.coordination.OneMember.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Who took a child from whom, and why, as rows tell it. */
+/** Tests how moves and their reasons are derived from two versions of a record. */
 class RowChangeTest {
 
     private static final Member C = OneMember.member("c");
@@ -58,13 +58,13 @@ class RowChangeTest {
     }
 
     @Test
-    void aClaimThatPassesFromOneToAnotherIsAMove() {
+    void claimTransferIsAPlannedMove() {
         here(A, B);
         assertThat(moves(row(active(A, 1)), row(active(B, 2)))).containsExactly(moved(A, B, 2, MoveReason.PLAN));
     }
 
     @Test
-    void fromAMemberThatLeavesItIsADrainAlsoWhenItHasSaidGoodbye() {
+    void moveFromALeavingMemberIsADrainEvenAfterItsGoodbye() {
         here(A, B.withStatus(Member.Status.DRAINING));
         assertThat(moves(row(active(B, 1)), row(active(A, 2)))).containsExactly(moved(B, A, 2, MoveReason.DRAIN));
         this.directory.leave(B.id(), Instant.EPOCH);
@@ -72,14 +72,14 @@ class RowChangeTest {
     }
 
     @Test
-    void fromAMemberThatIsGoneItIsATakeover() {
+    void moveFromALostMemberIsATakeover() {
         here(A, B);
         here(A);
         assertThat(moves(row(active(B, 1)), row(active(A, 2)))).containsExactly(moved(B, A, 2, MoveReason.TAKEOVER));
     }
 
     @Test
-    void aStandbyThatBecomesActiveIsPromotedAndTheNextStandbyIsNoMove() {
+    void promotionIsAMoveButANewStandbyIsNot() {
         here(A, B, C);
         ChildRecord promoted = row(active(B, 3));
         assertThat(moves(row(active(A, 1), passive(B, 2)), promoted)).singleElement().satisfies((move) -> {
@@ -100,19 +100,19 @@ class RowChangeTest {
     }
 
     @Test
-    void whatIsNotPassedOnIsNoMove() {
+    void changesWithoutATransferAreNotMoves() {
         here(A, B);
         ChildRecord first = row(active(A, 1));
         assertThat(moves(first, row(active(A, 2)))).as("renewed").isEmpty();
-        assertThat(moves(first, row())).as("given up").isEmpty();
+        assertThat(moves(first, row())).as("released").isEmpty();
         assertThat(moves(row(), first)).as("started").isEmpty();
         assertThat(moves(first, new ChildRecord(spec(0), 1, 2, List.of(), 7, 99))).as("stopped").isEmpty();
-        assertThat(moves(first, new ChildRecord(spec(0), 2, 2, List.of(active(B, 2)), 8, 0))).as("started anew")
+        assertThat(moves(first, new ChildRecord(spec(0), 2, 2, List.of(active(B, 2)), 8, 0))).as("started again")
             .isEmpty();
     }
 
     @Test
-    void everyMemberTellsOfItIfAnyoneWantsToHear() {
+    void moveIsPublishedOnlyIfThereIsAListener() {
         OneMember one = OneMember.withB();
         one.runsOn(B, 1);
         one.all();

@@ -11,8 +11,9 @@ import io.processhub.ChildKey;
 import io.processhub.partition.MajorityQuorum;
 
 /**
- * Three members, of which the eldest sees everything: children are started and stopped,
- * each but once, and now and then another member leaves and one comes.
+ * Measures whether a long-running member accumulates memory or work. In a cluster of
+ * three, each child is started and stopped once, and the youngest member is replaced
+ * periodically. The oldest member is present throughout.
  */
 final class Ageing {
 
@@ -23,7 +24,8 @@ final class Ageing {
     private static final Duration RETENTION = Duration.ofSeconds(20);
 
     /**
-     * Always the same life, as its measures are compared with each other and with bounds.
+     * Uses a fixed seed, because the measurements are compared with each other and with
+     * fixed bounds.
      */
     private final Simulation simulation = new Simulation(1, null, new MajorityQuorum(1, true));
 
@@ -44,16 +46,16 @@ final class Ageing {
     }
 
     /**
-     * Lets so many changes happen.
-     * @return after each of these numbers what the eldest member remembers, how much it
-     * does for another few children, and in the longest step of these
+     * Run the cluster until each given number of registry changes is reached.
+     * @return for each number, the oldest member's retained entries per field, and its
+     * total and largest per-step work for a few more batches of children
      */
-    static List<Map<String, Long>> live(int... changes) {
-        Ageing life = new Ageing();
-        return IntStream.of(changes).mapToObj(life::liveUntil).toList();
+    static List<Map<String, Long>> measure(int... changes) {
+        Ageing run = new Ageing();
+        return IntStream.of(changes).mapToObj(run::measureAfter).toList();
     }
 
-    private Map<String, Long> liveUntil(int changes) {
+    private Map<String, Long> measureAfter(int changes) {
         while (2 * this.children < changes) {
             startAndStop();
             if (this.children % BETWEEN_DEPARTURES == 0) {
@@ -89,7 +91,10 @@ final class Ageing {
         }
     }
 
-    /** Other lives look after each event whether all is right. */
+    /**
+     * Advance time without the invariant checks that other simulations run after each
+     * event.
+     */
     private void run(Duration duration) {
         this.simulation.scheduler().run(duration, () -> {
         });

@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.processhub.ChildKey;
 
-/** Steps of each {@link Story} in which a database says who votes. */
+/** The steps of each {@link Story} in which a database arbiter determines the voters. */
 final class ArbiterPlots {
 
     private ArbiterPlots() {

@@ -157,7 +157,7 @@ class ArbiterRecoveryTest {
     }
 
     @Test
-    void alsoIfTheOtherIsKilledWhileItAddsThePausedMemberAgain() {
+    void pausedMemberTakesOverWhenTheOtherIsKilledWhileReaddingIt() {
         Seeds.play(30, (seed) -> {
             Pair pair = Pair.start(seed);
             pair.a().pause(Duration.ofMillis(2000));
@@ -168,7 +168,7 @@ class ArbiterRecoveryTest {
     }
 
     @Test
-    void alsoAfterALongerPauseAClockStepOrARestartOfTheKilledMember() {
+    void pausedMemberTakesOverAfterLongPauseClockStepAndRestartOfTheKilledMember() {
         Seeds.play(15, (seed) -> {
             Pair pair = Pair.start(seed);
             Simulation simulation = pair.stage().simulation();
@@ -234,7 +234,10 @@ class ArbiterRecoveryTest {
         });
     }
 
-    /** The survivor of a kill, of a pause that is over, and of a loss long ago. */
+    /**
+     * Covers three cases: the other member was killed, was paused and has resumed, or was
+     * lost long ago.
+     */
     @Test
     void childrenOutlastADatabaseOutageWhenNoEvictedMemberIsExpectedBack() {
         Seeds.play(9, (seed) -> {

@@ -18,55 +18,58 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Lives of a cluster whose members have a database say who votes. Mistakes in that
- * protocol are among those that {@link QuorumSimulationTest} plants.
+ * Simulates clusters in which a database arbiter determines the voters. {@link
+ * QuorumSimulationTest} injects bugs into this protocol.
  */
 class ArbiterSimulationTest {
 
     private static final DatabaseArbiter ARBITER = new DatabaseArbiter(Duration.ofSeconds(15));
 
     @Test
-    void noTwoAreEverActiveWhateverBecomesOfTheDatabase() {
-        assertThat(Seeds.sum(20, (seed) -> Chaos.fightBeforeArbiter(seed, ARBITER))).as("calls that were answered")
+    void childIsNeverActiveTwiceDespiteDatabaseFaults() {
+        assertThat(Seeds.sum(20, (seed) -> Chaos.fightWithArbiter(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void noTwoAreEverActiveWhileTheDatabaseClockSteps() {
-        assertThat(Seeds.sum(10, (seed) -> Chaos.steppingArbiterClock(seed, ARBITER))).as("calls that were answered")
+    void childIsNeverActiveTwiceDespiteDatabaseClockSteps() {
+        assertThat(Seeds.sum(10, (seed) -> Chaos.steppingArbiterClock(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void everythingRunsInTheEndWithoutAnybodysHelp() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("calls that were answered")
+    void allChildrenEventuallyRunWithoutOperatorAction() {
+        assertThat(Seeds.sum(4, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
-    /** In between both sides of a split may go on: nobody can know better. */
+    /**
+     * Both sides of a partition may run for a while, because neither can detect the lost
+     * write.
+     */
     @Test
-    void oneSideGoesOnInTheEndWhateverTheDatabaseForgets() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("calls that were answered")
+    void onlyOneSideEventuallyContinuesAfterDatabaseFailovers() {
+        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
     @Test
     void aClusterGrowsToSevenAndShrinksToOne() {
-        assertThat(Seeds.sum(2, (seed) -> Chaos.growAndShrink(seed, ARBITER))).as("calls that were answered")
+        assertThat(Seeds.sum(2, (seed) -> Chaos.growAndShrink(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void membersThatCrashAndComeBackNeedNobodysHelp() {
-        assertThat(Seeds.sum(2, (seed) -> Churn.play(seed, ARBITER))).as("calls that were answered").isPositive();
+    void clusterRecoversFromChurnWithoutOperatorAction() {
+        assertThat(Seeds.sum(2, (seed) -> Churn.play(seed, ARBITER))).as("completed client calls").isPositive();
     }
 
     /**
-     * Whoever is cut off may still count the member that was there before among its
-     * neighbours.
+     * The partitioned member may still list the restarted member's predecessor as a
+     * cluster node.
      */
     @Test
-    void aMemberThatIsBackIsNotTakenForDeadWhereItsPredecessorIsNotMissedYet() {
+    void restartedMemberIsNotConsideredDeadBySideThatStillListsItsPredecessor() {
         Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());
@@ -75,14 +78,14 @@ class ArbiterSimulationTest {
         stage.awaitActive(key, stage.c());
         stage.simulation().crashUnseen(stage.a());
         SimNode back = stage.simulation().succeed(stage.a(), stage.c());
-        stage.await("back", () -> back.quorum().held() && back.quorum().required() == 2);
+        stage.await("quorum on the restarted member", () -> back.quorum().held() && back.quorum().required() == 2);
         stage.pass(15_000);
         assertThat(stage.b().quorum().held()).isFalse();
     }
 
     /**
-     * Whichever of them crashes, at whatever moment between two confirmations, and
-     * whether the cluster notices it at once or not at all.
+     * Varies which member crashes, when it crashes between two lease confirmations, and
+     * whether the cluster notices the crash immediately or never.
      */
     @Test
     void oneOfTwoKeepsItsChildrenWhenTheOtherCrashes() {
@@ -90,7 +93,7 @@ class ArbiterSimulationTest {
             int moment = Math.floorMod(seed, 60);
             Stage stage = new Stage(seed, ARBITER);
             stage.simulation().kill(stage.c());
-            stage.await("two", () -> stage.a().quorum().required() == 2);
+            stage.await("two voters", () -> stage.a().quorum().required() == 2);
             stage.pass(1000 + 11 * moment);
             SimNode survivor = (moment % 2 == 0) ? stage.a() : stage.b();
             SimNode victim = (moment % 2 == 0) ? stage.b() : stage.a();
@@ -102,7 +105,7 @@ class ArbiterSimulationTest {
                 stage.lose((from, way) -> from.equals(victim) != way.to(victim));
             }
             Instant crash = stage.simulation().scheduler().now();
-            stage.await("alone", () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
+            stage.await("eviction or loss of quorum", () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
             assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("evicted, seed " + seed)
                 .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 150 : 1450));
             assertThat(stage.passUntil(1000, () -> !survivor.quorum().held())).as("lost its quorum").isFalse();
@@ -110,9 +113,9 @@ class ArbiterSimulationTest {
         });
     }
 
-    /** Their connections were closed, so everyone knows at once. */
+    /** The connections are closed, so every member notices the partition immediately. */
     @Test
-    void theSideWithMoreMembersGoesOn() {
+    void largerSideContinuesAfterPartition() {
         Seeds.play(40, (seed) -> {
             int moment = Math.floorMod(seed, 40);
             Stage stage = new Stage(seed, ARBITER);
@@ -128,7 +131,7 @@ class ArbiterSimulationTest {
     }
 
     @Test
-    void alsoIfTheSingleOneMissesTheOthersInTurnBeforeAnybodyMissesIt() {
+    void largerSideContinuesEvenIfTheIsolatedMemberNoticesThePartitionFirst() {
         Seeds.play(25, (seed) -> {
             Stage stage = new Stage(seed, ARBITER);
             stage.pass(11 * Math.floorMod(seed, 25));
@@ -145,8 +148,8 @@ class ArbiterSimulationTest {
     }
 
     /**
-     * Nothing says that the links are gone, and they do not go at the same moment: each
-     * side has heard some of the other one a confirmation longer.
+     * The links fail silently and at different times, so each side receives one more
+     * confirmation from some members of the other side.
      */
     @Test
     void threeOfFiveKeepTheirQuorumWhenTheLinksToTheOthersFallSilentInTurn() {
@@ -173,63 +176,72 @@ class ArbiterSimulationTest {
     }
 
     /**
-     * The single one has struck off the one that it heard less long, and is half of the
-     * rest: the other one still gets its time to answer, or to strike first.
+     * The isolated member has evicted the voter that went silent first, and now forms
+     * half of the voter set. The remaining voter must still get its full time to respond
+     * or to evict first.
      */
     @Test
-    void whoWasOutnumberedDoesNotStrikeTwiceInARow() {
+    void minorityMemberDoesNotEvictTwiceInARow() {
         Seeds.play(25, (seed) -> {
             Stage stage = new Stage(seed, ARBITER);
             stage.awaitRenewal(stage.c());
             List.of(stage.a(), stage.b())
                 .forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofMinutes(1)));
             stage.lose((from, way) -> from.equals(stage.a()) && way.to(stage.c()));
-            // the next confirmation, and not the one after
+            // Long enough for exactly one more confirmation.
             stage.pass(350);
             stage.lose((from, way) -> from.equals(stage.c()) != way.to(stage.c()));
-            stage.await("one struck off", () -> stage.c().quorum().required() == 2);
-            assertThat(stage.passUntil(1000, () -> stage.c().quorum().required() == 1)).as("the other one, too")
+            stage.await("first eviction", () -> stage.c().quorum().required() == 2);
+            assertThat(stage.passUntil(1000, () -> stage.c().quorum().required() == 1)).as("second eviction")
                 .isFalse();
         });
     }
 
-    /** 100 ms for the news, and 40 each for a round of the lease and for the arbiter. */
+    /**
+     * Allows 100 ms for the membership event, and 40 ms each for a lease round and the
+     * arbiter call.
+     */
     @Test
-    void oneOfThreeThatIsKilledIsStruckOffAtOnce() {
+    void killedMemberOfThreeIsEvictedImmediately() {
         Seeds.play(25, (seed) -> {
             Stage stage = new Stage(seed, ARBITER);
             stage.pass(11 * Math.floorMod(seed, 25));
             stage.simulation().kill(stage.c());
             assertThat(stage.passUntil(250,
                     () -> stage.a().quorum().required() == 2 || stage.b().quorum().required() == 2))
-                .as("struck off within 250 ms")
+                .as("evicted within 250 ms")
                 .isTrue();
         });
     }
 
-    /** It is on the list, and has yet to read what they have granted. */
+    /**
+     * The new member is in the voter set, but has not yet read the other voters' grants.
+     */
     @Test
-    void whoWasJustLetInGoesOnWhenAllOthersCrash() {
+    void newlyAddedVoterContinuesWhenAllOthersCrash() {
         Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         SimNode late = stage.simulation().join();
         stage.lose((from, way) -> way.to(late) && way.message() instanceof VotingMessage.TableAnswer);
-        stage.await("let in", () -> stage.a().quorum().required() == 4);
+        stage.await("fourth voter added", () -> stage.a().quorum().required() == 4);
         List.of(stage.a(), stage.b(), stage.c()).forEach(stage.simulation()::kill);
-        stage.await("alone", () -> late.quorum().held() && late.quorum().required() == 1);
+        stage.await("quorum as the only voter", () -> late.quorum().held() && late.quorum().required() == 1);
     }
 
-    /** It was replaced by the other side, and would not notice if both had one number. */
+    /**
+     * The other side writes a replacement record. The first side would not notice if both
+     * records had the same number.
+     */
     @Test
-    void onlyOneSideGoesOnWhenTheDatabaseHasForgottenTheLastRuling() {
+    void onlyOneSideContinuesWhenTheDatabaseLosesTheLatestArbiterRecord() {
         Stage stage = new Stage(Seeds.one(), ARBITER);
         SimArbiter arbiter = stage.simulation().arbiter();
         arbiter.cut(stage.b(), Duration.ofSeconds(3));
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
-        stage.await("struck off", () -> stage.a().quorum().required() == 2 && !stage.b().quorum().held());
+        stage.await("eviction of b", () -> stage.a().quorum().required() == 2 && !stage.b().quorum().held());
         stage.pass(500);
         arbiter.failOver();
         List.of(stage.a(), stage.c()).forEach((node) -> arbiter.cut(node, Duration.ofSeconds(6)));
-        stage.await("the other side", () -> stage.b().quorum().held());
+        stage.await("quorum on b", () -> stage.b().quorum().held());
         assertThat(stage.a().quorum().held()).isTrue();
         stage.pass(10_000);
         assertThat(List.of(stage.a(), stage.b(), stage.c())).filteredOn((node) -> node.quorum().held())

@@ -13,8 +13,8 @@ import io.processhub.Member;
 import io.processhub.distribution.ConsistentHashing;
 
 /**
- * What must hold once the cluster has settled: threads, map, views and what the
- * application was told all agree.
+ * Checks a cluster after it has settled: the running children, the registry map, the
+ * members' views and the results returned to the client must all agree.
  */
 final class Audit {
 
@@ -51,27 +51,30 @@ final class Audit {
             unused.removeAll(node.running().keySet());
             if (!unused.isEmpty()) {
                 throw new AssertionError(
-                        node.name() + " keeps grants for children that it does not run: " + unused + stories(unused));
+                        node.name() + " holds grants for children that it does not run: " + unused + stories(unused));
             }
         }
         compareArguments(map);
         Set<ChildKey> missing = new TreeSet<>(this.simulation.client().promised());
         missing.removeAll(running.keys());
         if (!missing.isEmpty()) {
-            throw new AssertionError("lost: " + missing + stories(missing));
+            throw new AssertionError("children were lost: " + missing + stories(missing));
         }
         Set<ChildKey> revived = new TreeSet<>(this.simulation.client().stopped());
         revived.retainAll(running.keys());
         revived.removeAll(this.simulation.network().startedTwice());
         if (!revived.isEmpty()) {
-            throw new AssertionError("run though they were stopped: " + revived + stories(revived));
+            throw new AssertionError("stopped children are running: " + revived + stories(revived));
         }
         List<Member> members = this.simulation.alive().getFirst().members();
         running.checkOwners(new ConsistentHashing(this.setup.ring(members.getFirst().id().value())), members,
                 this.setup.redundancy().copies(members.size()), this.setup.hasOneActive());
     }
 
-    /** Children run as the map says, and that says what was acknowledged last. */
+    /**
+     * Check that children run with the arguments in the map, and that the map holds the
+     * last acknowledged update.
+     */
     private void compareArguments(SimMap map) {
         Set<ChildKey> outdated = new TreeSet<>();
         map.rows().stream().filter(this.simulation.client()::isOutdated).map(ChildRecord::key).forEach(outdated::add);
@@ -84,7 +87,7 @@ final class Audit {
             });
         }
         if (!outdated.isEmpty()) {
-            throw new AssertionError("run as they should have before: " + outdated.stream()
+            throw new AssertionError("children run with outdated arguments: " + outdated.stream()
                 .map((key) -> key + " " + Optional.ofNullable(map.row(key)).map((row) -> row.spec().args()))
                 .toList() + stories(outdated));
         }

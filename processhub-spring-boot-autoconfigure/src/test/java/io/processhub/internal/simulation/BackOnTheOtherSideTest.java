@@ -15,14 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members that were started again on the other side of a split, and must not take the
- * rest for harmless there.
+ * Tests voters that restart on the other side of a partition, where they must not form a
+ * second quorum. The simulation's invariants provide the assertions.
  */
 class BackOnTheOtherSideTest {
 
     /**
-     * One of three is cut off and replaced by somebody new. Then a single voter crashes,
-     * and comes back beside the one that is cut off.
+     * One of three members is partitioned and replaced by a new member. Another voter
+     * then crashes and restarts on the partitioned member's side.
      */
     private static void oneBackBesideTheOutdated(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(Seeds.one(), tolerance);
@@ -36,19 +36,22 @@ class BackOnTheOtherSideTest {
     }
 
     @Test
-    void oneOfThreeByMajority() {
+    void oneOfThreeRestartsOnTheOutdatedSideUnderMajorityQuorum() {
         oneBackBesideTheOutdated(new MajorityQuorum(3, true));
     }
 
     @Test
-    void oneOfThreeByFixedQuorum() {
+    void oneOfThreeRestartsOnTheOutdatedSideUnderStaticQuorum() {
         oneBackBesideTheOutdated(new StaticQuorum(2, false));
     }
 
-    /** Two of five are cut off, and the others let two newcomers vote instead. */
+    /**
+     * Two of five members are partitioned, and the others replace them with two new
+     * voters.
+     */
     @ParameterizedTest
     @ValueSource(ints = { 1, 2 })
-    void someOfFive(int back) {
+    void someOfFiveRestartOnTheOutdatedSide(int back) {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         stage.join();
@@ -66,11 +69,12 @@ class BackOnTheOtherSideTest {
     }
 
     /**
-     * Two of five have crashed, one is cut off, and somebody says truly that three are
-     * left. The two that have crashed come back beside the one that has not heard that.
+     * Two of five members crash, one is partitioned, and an operator correctly resets the
+     * cluster size to three. The crashed members then restart on the side that missed the
+     * reset.
      */
     @Test
-    void twoBackBesideTheOneThatHasNotHeardOfTheNewSize() {
+    void twoOfFiveRestartOnTheSideThatMissedTheSizeReset() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
@@ -86,11 +90,12 @@ class BackOnTheOtherSideTest {
     }
 
     /**
-     * Three of five have crashed; the other two are told that they are two, but one of
-     * them is cut off. One comes back beside the first, two beside the second.
+     * Three of five members crash, and the cluster size is reset to two while the
+     * survivors are partitioned from each other. One member restarts on the first side
+     * and two on the second.
      */
     @Test
-    void threeBackOnBothSidesOfTwoThatAreLeft() {
+    void threeOfFiveRestartOnBothSidesAfterASizeReset() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
@@ -107,11 +112,12 @@ class BackOnTheOtherSideTest {
     }
 
     /**
-     * One of three is cut off, and loses its child to the others. One of these crashes,
-     * and comes back beside it, with a clock that is slow.
+     * One of three members is partitioned, and its child is taken over. A member of the
+     * majority then crashes and restarts on the minority side with a clock that is
+     * behind.
      */
     @Test
-    void epochsOfOneThatComesBackWithASlowClock() {
+    void epochsStayOrderedWhenAVoterRestartsWithASlowClock() {
         Seeds.play(8, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             ChildKey key = stage.child(stage.b(), stage.a());

@@ -1,56 +1,60 @@
 package io.processhub.internal.simulation;
 
-/** Mistakes that can be planted, to see that the simulation finds them. */
+/**
+ * Bugs that can be injected into the simulated environment to verify that the simulation
+ * detects them.
+ */
 enum Bug {
 
-    /**
-     * The map grants a claim without looking at the epoch on which the decision was made.
-     */
+    /** The map grants a claim without checking the expected epoch. */
     NO_COMPARE_AND_SET,
 
     /**
-     * A row that the map has lost comes back with the epoch that the view happens to
-     * know.
+     * A record that the map lost is restored with the possibly outdated epoch from a
+     * member's view.
      */
     EPOCH_REUSED,
 
-    /** A child is reported as ended when it was only told to stop. */
+    /** A child is reported as exited as soon as it is asked to stop. */
     RELEASED_BEFORE_STOPPED,
 
-    /** Digests and scans find nothing, so that lost news stays lost. */
+    /** Digests and scans find no differences, so lost updates are never repaired. */
     NO_REPAIR,
 
-    /** Stopped children are forgotten at once, so that late news brings them back. */
+    /** Tombstones are purged immediately, so a late update can revive a stopped child. */
     NO_TOMBSTONES(Life.MANY_STOPS),
 
-    /** Exits are reported without regard to the incarnation they belong to. */
+    /** An exit is reported for the wrong incarnation. */
     STALE_EXIT,
 
-    /** A child that is frozen goes on working after its state was saved. */
+    /** A frozen child continues working after its state was saved. */
     WORKS_AFTER_EXPORT,
 
-    /** A frozen child is reported as ended before its state is saved. */
+    /** A frozen child is reported as exited before its state is saved. */
     EXIT_BEFORE_SAVED,
 
-    /** A replica becomes active, and whoever was so before stays it. */
+    /** A promotion does not demote the previously active replica. */
     OTHERS_STAY_ACTIVE(Life.REPLICAS),
 
-    /**
-     * The map makes a replica active without looking at the epoch on which the decision
-     * was made.
-     */
+    /** The map promotes a replica without checking the expected epoch. */
     PROMOTED_UNSEEN(Life.REPLICAS),
 
-    /** A replica that becomes active goes on from what it knew as it was started. */
+    /**
+     * A promoted replica continues from the state that it loaded at startup instead of
+     * the latest state.
+     */
     PROMOTED_FROM_MEMORY(Life.REPLICAS),
 
-    /** Members do not tell each other that their settings differ. */
+    /** Members do not exchange their settings. */
     SETTINGS_UNTOLD(Life.DIFFERING_SETTINGS),
 
-    /** After a split the newer row stays with its spec, though the other was changed. */
+    /**
+     * When partitions merge, the newer record keeps its spec even if the other record has
+     * a later spec revision.
+     */
     LATER_SPEC_LOST(Life.CHANGES);
 
-    /** Lives in which a mistake shows soon. */
+    /** The kind of simulation run that exposes a bug quickly. */
     enum Life {
 
         ORDINARY, MANY_STOPS, REPLICAS, DIFFERING_SETTINGS, CHANGES

@@ -18,8 +18,10 @@ import io.processhub.synchronization.Gossip;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kinds of lives full of trouble: faults and calls at random moments, overlapping each
- * other.
+ * Entry points for randomized simulation runs, in which faults and client calls overlap
+ * at random times. Each method runs one seed, throws an {@link AssertionError} with the
+ * trace if a check fails, and returns the number of completed client calls unless
+ * documented otherwise.
  */
 final class Chaos {
 
@@ -35,9 +37,8 @@ final class Chaos {
     }
 
     /**
-     * Runs one seed; throws an {@link AssertionError} with the story if something does
-     * not hold.
-     * @return how many calls of the application were answered
+     * Run the kind of simulation that best exposes the given bug, or the default kind if
+     * it is {@code null}.
      */
     static int run(long seed, @Nullable Bug bug) {
         return switch ((bug == null) ? Bug.Life.ORDINARY : bug.life()) {
@@ -49,150 +50,146 @@ final class Chaos {
         };
     }
 
-    /** Runs one seed in which children are given other arguments amid everything else. */
+    /** Run with frequent updates of the children's arguments. */
     static int changing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (life) -> {
-            life.withChanges();
-            life.play();
+        return run(seed, bug, tolerance, (run) -> {
+            run.withChanges();
+            run.play();
         });
     }
 
-    /** Runs one seed in which many children are stopped amid everything else. */
+    /** Run with frequent stops. */
     static int stopping(long seed, @Nullable Bug bug) {
-        return run(seed, bug, new Divergence(), (life) -> {
-            life.withStops();
-            life.play();
+        return run(seed, bug, new Divergence(), (run) -> {
+            run.withStops();
+            run.play();
         });
     }
 
     /**
-     * Runs one seed under a quorum strategy, and looks only for two that are active at
-     * the same time, and for epochs out of order.
+     * Run the default mix of faults under a quorum strategy, which must never allow two
+     * active instances of a child or out-of-order epochs.
      */
     static int runForSafety(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance);
     }
 
-    /** Runs one seed in which news spread as a strategy says. */
+    /** Run with the given synchronization strategy. */
     static int spreading(long seed, PartitionToleranceStrategy tolerance, SynchronizationStrategy strategy) {
-        return run(seed, null, tolerance, (life) -> {
-            life.simulation().setup().spreadBy(strategy);
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().spreadBy(strategy);
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which members have different settings, as while they are replaced:
-     * in the end every child is where the eldest wants it.
+     * Run with members whose settings differ, as during a rolling deployment. Every child
+     * must end up where the oldest member's settings place it.
      */
     static int differing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (life) -> {
-            life.simulation().setup().differ();
-            life.play();
+        return run(seed, bug, tolerance, (run) -> {
+            run.simulation().setup().differ();
+            run.play();
         });
     }
 
     /**
-     * Runs one long life of a cluster that is never small for long.
-     * @param actions how many things happen
-     * @return how many calls of the application were answered
+     * Run a long simulation in which the cluster is continually refilled to five members.
+     * @param actions the number of faults and client calls
      */
     static int live(long seed, int actions, SynchronizationStrategy strategy) {
-        return run(seed, null, new Divergence(), (life) -> {
-            life.simulation().setup().spreadBy(strategy);
-            life.live(actions);
+        return run(seed, null, new Divergence(), (run) -> {
+            run.simulation().setup().spreadBy(strategy);
+            run.live(actions);
         });
     }
 
     /**
-     * Runs one seed in which members are cordoned, take children again, get other weights
-     * and are told to rebalance, amid everything else.
+     * Run with operator actions: cordoning, uncordoning, weight changes and rebalancing.
      */
     static int operating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
-        return run(seed, null, tolerance, (life) -> {
-            life.withOperators();
-            life.simulation().setup().replicateBy(redundancy);
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.withOperators();
+            run.simulation().setup().replicateBy(redundancy);
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which a database says who votes, and is slow or away now and then,
-     * for all or for some, amid everything else.
+     * Run with a database arbiter that is intermittently slow or unreachable for some or
+     * all members.
      */
     static int arbitrating(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.mishaps().troubleArbiter();
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.mishaps().troubleArbiter();
+            run.play();
         });
     }
 
-    /** The same, and now and then the database forgets whom it has struck off. */
+    /** Like {@link #arbitrating}, with database failovers that lose the latest write. */
     static int failingOver(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.mishaps().troubleArbiter();
-            life.mishaps().failOver();
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.mishaps().troubleArbiter();
+            run.mishaps().failOver();
+            run.play();
+        });
+    }
+
+    /** Like {@link #fight}, with an unreliable database arbiter. */
+    static int fightWithArbiter(long seed, PartitionToleranceStrategy tolerance) {
+        return run(seed, null, tolerance, (run) -> {
+            run.mishaps().troubleArbiter();
+            run.fight();
         });
     }
 
     /**
-     * Runs one seed in which members fight for two children before an arbiter, without an
-     * end.
+     * Like {@link #fightWithArbiter}, with a database clock that steps by up to five
+     * minutes.
      */
-    static int fightBeforeArbiter(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.mishaps().troubleArbiter();
-            life.fight();
-        });
-    }
-
-    /** Run the same with a database whose clock steps by up to five minutes. */
     static int steppingArbiterClock(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.mishaps().troubleArbiter();
-            life.mishaps().stepArbiterClock(Duration.ZERO, seed % 2 == 0);
-            life.fight();
+        return run(seed, null, tolerance, (run) -> {
+            run.mishaps().troubleArbiter();
+            run.mishaps().stepArbiterClock(Duration.ZERO, seed % 2 == 0);
+            run.fight();
         });
     }
 
-    /**
-     * Runs one seed in which some members hear the eldest and nobody else for a while,
-     * amid everything else.
-     */
+    /** Run with partial partitions in which a member can reach only the oldest member. */
     static int secluding(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.withSeclusions();
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.withSeclusions();
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which hubs end on nodes that stay in the cluster, and hellos come
-     * late, some after the goodbye.
+     * Run with hubs that stop while their nodes stay in the cluster, and with delayed
+     * hello messages that may arrive after the goodbye.
      */
     static int parting(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            // a goodbye that is lost looks like a crash of a member that is still there
-            life.simulation().network().reliable();
-            life.simulation().keepNodes();
-            life.simulation()
+        return run(seed, null, tolerance, (run) -> {
+            // A lost goodbye would look like the crash of a member whose node is still
+            // present.
+            run.simulation().network().reliable();
+            run.simulation().keepNodes();
+            run.simulation()
                 .network()
-                .weather((from, to, message) -> (message instanceof Message.Hello && life.random().nextInt(3) == 0)
-                        ? Duration.ofMillis(life.random().nextInt(3000)) : Duration.ZERO);
-            life.play();
+                .weather((from, to, message) -> (message instanceof Message.Hello && run.random().nextInt(3) == 0)
+                        ? Duration.ofMillis(run.random().nextInt(3000)) : Duration.ZERO);
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which answers of the registry map to stops get lost, and the
-     * children are started anew, before the stops are repeated or after.
+     * Run with lost map responses to stop commands. The children are started again before
+     * or after the stops are retried.
      */
     static int renewing(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, RandomLife::renew);
     }
 
-    /** Run one seed in which starved members are partitioned and merge again. */
+    /** Run with CPU-starved members that are partitioned and merge again. */
     static int starving(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, RandomLife::starve);
     }
@@ -202,83 +199,82 @@ final class Chaos {
     }
 
     /**
-     * Runs one seed in which children hand their states over when they move.
-     * @return how many went on from the state that was handed over
+     * Run with hot swaps that hand over state.
+     * @return how often a child continued from handed-over state
      */
     static long handover(long seed) {
         long[] continuations = { 0 };
-        run(seed, null, new Divergence(), (life) -> {
-            life.simulation().setup().moveBy(hotSwap(true));
-            life.play();
-            continuations[0] = life.simulation().memory().continuations();
+        run(seed, null, new Divergence(), (run) -> {
+            run.simulation().setup().moveBy(hotSwap(true));
+            run.play();
+            continuations[0] = run.simulation().memory().continuations();
         });
         return continuations[0];
     }
 
-    /**
-     * Runs one seed in which many children cannot be started, and go to another member.
-     */
+    /** Run with many children that fail to start and are relocated to another member. */
     static int relocating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy strategy) {
-        return run(seed, null, tolerance, (life) -> {
-            life.simulation().setup().replicateBy(strategy);
-            life.simulation().setup().failStarts();
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().replicateBy(strategy);
+            run.simulation().setup().failStarts();
+            run.play();
         });
     }
 
-    /**
-     * Runs one seed in which starts wait until their children are built, and many cannot
-     * be.
-     */
+    /** Run with start calls that wait for bean creation, which often fails. */
     static int awaiting(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.simulation().client().awaitBuilt();
-            life.simulation().setup().failStarts();
-            life.play();
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().client().awaitBuilt();
+            run.simulation().setup().failStarts();
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which strategies throw now and then; collects which methods did.
+     * Run with strategies that throw at random, and add the names of the methods that
+     * threw to {@code thrown}.
      */
     static int moody(long seed, PartitionToleranceStrategy tolerance, Set<String> thrown) {
-        return run(seed, null, tolerance, (life) -> {
-            life.simulation().setup().spoil(thrown);
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().spoil(thrown);
             if (seed % 2 == 0) {
-                life.simulation().setup().spreadBy(new Gossip());
+                run.simulation().setup().spreadBy(new Gossip());
             }
-            life.play();
+            run.play();
         });
     }
 
-    /** Runs one seed in which children have replicas. */
+    /** Run with the given redundancy strategy. */
     static int replicating(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
-        return run(seed, bug, tolerance, (life) -> {
-            life.simulation().setup().replicateBy(strategy);
-            life.play();
+        return run(seed, bug, tolerance, (run) -> {
+            run.simulation().setup().replicateBy(strategy);
+            run.play();
         });
     }
 
     /**
-     * Runs one seed in which children have a warm standby.
-     * @return how many replicas became active, and went on from what another one had kept
+     * Run with a warm standby for each child.
+     * @return how often a promoted replica continued from another replica's checkpoint
      */
     static long promotions(long seed, PartitionToleranceStrategy tolerance) {
         long[] promotions = { 0 };
-        run(seed, null, tolerance, (life) -> {
-            life.simulation().setup().replicateBy(WARM_STANDBY);
-            life.play();
-            promotions[0] = life.simulation().memory().promotions();
+        run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().replicateBy(WARM_STANDBY);
+            run.play();
+            promotions[0] = run.simulation().memory().promotions();
         });
         return promotions[0];
     }
 
-    /** Runs one seed in which members fight for the active role of two children. */
+    /**
+     * Like {@link #fight}, with members competing for the active role of replicated
+     * children.
+     */
     static int fightForRoles(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (life) -> {
-            life.simulation().setup().replicateBy(WARM_STANDBY);
-            life.fight();
+        return run(seed, null, tolerance, (run) -> {
+            run.simulation().setup().replicateBy(WARM_STANDBY);
+            run.fight();
         });
     }
 
@@ -287,24 +283,25 @@ final class Chaos {
     }
 
     /**
-     * Runs one seed in which a cluster of one member grows to seven, and shrinks to one
-     * again as its members leave; then as many come as make a quorum.
+     * Run a cluster that grows from one member to seven and drains back to one. Enough
+     * members for a quorum then join.
      */
     static int growAndShrink(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, RandomLife::growAndShrink);
     }
 
     /**
-     * Runs one seed in which three to five members fight for two children, with little
-     * time between restarts, cuts and pauses, and without an end.
+     * Run three to five members that compete for two children under rapid restarts, link
+     * failures and pauses. Only the invariants are checked, because the cluster never
+     * settles.
      */
     static int fight(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, RandomLife::fight);
     }
 
     /**
-     * Runs one seed in which members come back at other addresses, most of them at once
-     * now and then, while two live by one name.
+     * Run with members that restart at new addresses, sometimes a majority at once. At
+     * one point, two live members share a name.
      */
     static int comingBackElsewhere(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, RandomLife::comeBackElsewhere);

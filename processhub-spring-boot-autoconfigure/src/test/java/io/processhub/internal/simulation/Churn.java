@@ -15,9 +15,9 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 
 /**
- * Five members that crash, leave and come back at their addresses, about one a second, on
- * a network without trouble, as in a crash loop beside a deployment. In the end at most
- * one is missing, and everything has to run without anybody's help.
+ * Simulates a crash loop during a deployment. On a healthy network, five members crash,
+ * leave and restart at their previous addresses, about one per second. At most one is
+ * missing at the end, and all children must run without operator action.
  */
 final class Churn {
 
@@ -33,7 +33,7 @@ final class Churn {
 
     private final Random random;
 
-    /** The last one at each address, whether it is here or not. */
+    /** The most recent member at each address, whether alive or not. */
     private final List<SimNode> members = new ArrayList<>();
 
     private Churn(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
@@ -44,8 +44,9 @@ final class Churn {
     }
 
     /**
-     * Three members crash at once, and are started again: too few remember what was
-     * granted, but nobody is missing who could have gone on elsewhere.
+     * Crash and restart three of five members at once. Too few voters remember the
+     * grants, but no voter is missing that could be running elsewhere, so the quorum must
+     * return.
      */
     static void crashOfThree(long seed) {
         Stage stage = new Stage(seed, new MajorityQuorum(MEMBERS, true));
@@ -54,36 +55,36 @@ final class Churn {
         lost.forEach(stage.simulation()::succeed);
         List<SimNode> here = stage.simulation().alive();
         if (!stage.passUntil(10_000, () -> here.stream().allMatch((node) -> node.quorum().held()))) {
-            throw new AssertionError("seed " + seed + ": no quorum of five members that see each other");
+            throw new AssertionError("seed " + seed + ": five connected members have no quorum");
         }
     }
 
-    /** Plays one seed in which children have no replicas. */
+    /** Run one seed without replicas. */
     static int play(long seed, PartitionToleranceStrategy tolerance) {
         return play(seed, tolerance, new Singularity());
     }
 
     /**
-     * Plays one seed; throws an {@link AssertionError} with the story if something does
-     * not hold.
-     * @return how many calls of the application were answered
+     * Run one seed, and throw an {@link AssertionError} with the trace if a check fails.
+     * @return the number of completed client calls
      */
     static int play(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
         return play(seed, new Churn(seed, tolerance, redundancy), Churn::play);
     }
 
     /**
-     * Plays what {@code RunningHubTest} does to real members: they pause, too, and who
-     * leaves has a successor at another address, which does not wait for it.
+     * Simulate what {@code RunningHubTest} does to real members: members also pause, and
+     * a draining member's successor joins at a new address without waiting for it to
+     * leave.
      */
     static int restless(long seed, PartitionToleranceStrategy tolerance) {
         return play(seed, new Churn(seed, tolerance, new Singularity()), Churn::stir);
     }
 
-    private static int play(long seed, Churn churn, Consumer<Churn> life) {
+    private static int play(long seed, Churn churn, Consumer<Churn> run) {
         try {
             churn.begin();
-            life.accept(churn);
+            run.accept(churn);
             return churn.simulation.client().answers();
         }
         catch (AssertionError ex) {
@@ -161,7 +162,9 @@ final class Churn {
         }
     }
 
-    /** Somebody else comes to its address, as soon as that is free. */
+    /**
+     * Start a new member at the given member's address as soon as the address is free.
+     */
     private void comeBack(SimNode gone) {
         while (gone.isAlive()) {
             this.simulation.run(Duration.ofSeconds(1));

@@ -18,15 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members that come and go about once a second: not only must nothing run twice, all must
- * run in the end.
+ * Tests safety and liveness while members join and leave about once per second: no child
+ * may run twice, and all must eventually run.
  */
 class ChurnTest {
 
     private static final int SEEDS = 1;
 
-    private static void play(LongUnaryOperator life) {
-        assertThat(Seeds.sum(SEEDS, life)).as("calls that were answered").isPositive();
+    private static void play(LongUnaryOperator run) {
+        assertThat(Seeds.sum(SEEDS, run)).as("completed client calls").isPositive();
     }
 
     static Stream<PartitionToleranceStrategy> threeOfFive() {
@@ -35,19 +35,19 @@ class ChurnTest {
 
     @ParameterizedTest
     @MethodSource("threeOfFive")
-    void inTheEndAllRunsThoughNobodyHelps(PartitionToleranceStrategy tolerance) {
+    void allChildrenEventuallyRunWithoutOperatorAction(PartitionToleranceStrategy tolerance) {
         play((seed) -> Churn.play(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("threeOfFive")
-    void alsoWhenMembersPauseAndSuccessorsComeEarly(PartitionToleranceStrategy tolerance) {
-        assertThat(Seeds.sum(2 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("calls that were answered")
+    void allChildrenEventuallyRunWhenMembersPauseAndSuccessorsJoinEarly(PartitionToleranceStrategy tolerance) {
+        assertThat(Seeds.sum(2 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void soDoReplicasAndOneOfEachChildIsActive() {
+    void allReplicasEventuallyRunWithOneActivePerChild() {
         Replication standby = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE);
         play((seed) -> Churn.play(seed, new MajorityQuorum(5, true), standby));
     }

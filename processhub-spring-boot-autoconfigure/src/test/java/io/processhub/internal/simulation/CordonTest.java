@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Members that take no children for a while. */
+/** Simulates cordoning and other operator actions. */
 class CordonTest {
 
     private static final Duration SOON = Duration.ofSeconds(4);
@@ -43,7 +43,7 @@ class CordonTest {
     }
 
     @Test
-    void whoIsCordonedKeepsItsChildrenAndTakesNoOthersUntilItMay() {
+    void cordonedMemberKeepsItsChildrenAndReceivesNoMoreUntilUncordoned() {
         this.simulation.network().calm();
         this.simulation.run(SOON);
         start(0, 30);
@@ -64,13 +64,13 @@ class CordonTest {
 
     @ParameterizedTest
     @MethodSource
-    void nothingIsLostNorRunsTwiceWhileMembersAreOperated(PartitionToleranceStrategy tolerance,
+    void operatorActionsNeverLoseOrDuplicateChildren(PartitionToleranceStrategy tolerance,
             RedundancyStrategy redundancy) {
         long answers = Seeds.sum(5, (seed) -> Chaos.operating(seed, tolerance, redundancy));
-        assertThat(answers).as("calls that were answered").isPositive();
+        assertThat(answers).as("completed client calls").isPositive();
     }
 
-    static List<Arguments> nothingIsLostNorRunsTwiceWhileMembersAreOperated() {
+    static List<Arguments> operatorActionsNeverLoseOrDuplicateChildren() {
         return Stream
             .<RedundancyStrategy>of(new Singularity(),
                     new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Three members that are replaced, one after the other, by those of another version. */
+/** Simulates a rolling deployment that replaces three members with a new version. */
 class DeploymentTest {
 
     private static final int CHILDREN = 200;
@@ -51,7 +51,7 @@ class DeploymentTest {
         }
     }
 
-    /** A member takes children when its application is up. */
+    /** Add a member, which accepts children once its application has started. */
     private SimNode join() {
         return up(this.simulation.join());
     }
@@ -111,35 +111,35 @@ class DeploymentTest {
     }
 
     @Test
-    void eachChildMovesOnceIfNewcomersComeFirst() {
+    void eachChildMovesOnceIfNewMembersJoinBeforeOldOnesLeave() {
         assertThat(replaceAfterNewcomers("1", "2", UnaryOperator.identity())).isEqualTo(1);
     }
 
     @Test
-    void alsoIfTheYoungestAreReplacedFirst() {
+    void eachChildMovesOnceIfTheYoungestMembersAreReplacedFirst() {
         assertThat(replaceAfterNewcomers("1", "2", List::reversed)).isEqualTo(1);
     }
 
     @Test
-    void withoutVersionsItMovesMoreOften() {
+    void childrenMoveMoreOftenWithoutVersions() {
         assertThat(replaceAfterNewcomers("", "", UnaryOperator.identity())).isGreaterThan(1.3);
     }
 
     @Test
-    void mostMoveOnceIfNewcomersComeAfterThoseTheyReplace() {
-        // the first to leave has nobody to replace it, and the last to come has to get
-        // its share
+    void manyChildrenMoveOnceIfMembersAreReplacedInPlace() {
+        // The first member leaves before any new member exists, and the last new member
+        // must still receive its share.
         assertThat(replaceInPlace("1", "2")).isLessThan(1.8);
         assertThat(this.moves.values().stream().filter((count) -> count == 1).count()).isGreaterThan(CHILDREN / 3);
     }
 
     @Test
-    void withoutVersionsEachGoesAndComesBack() {
+    void childrenMoveTwiceIfMembersAreReplacedInPlaceWithoutVersions() {
         assertThat(replaceInPlace("", "")).isGreaterThan(1.9);
     }
 
     @Test
-    void aChildOfANewTypeRunsOnlyWhereItIsKnown() {
+    void childOfANewTypeRunsOnlyOnMembersThatHaveTheType() {
         this.simulation.network().calm();
         this.simulation.setup().deploy("1", "worker");
         SimNode old = join();

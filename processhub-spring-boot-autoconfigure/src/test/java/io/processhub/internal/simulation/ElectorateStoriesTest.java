@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Changes of the electorate that are cut short, or not heard of. */
+/** Tests voter set changes that are interrupted or that some members miss. */
 class ElectorateStoriesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
@@ -26,11 +26,12 @@ class ElectorateStoriesTest {
     private static final int SEEDS = 3;
 
     /**
-     * Of the others only one has heard of the change, and it is not the next eldest: that
-     * one promises a later ballot before it hears of it, and so can never accept it.
+     * Only one other member has received the change, and it is not the second oldest. The
+     * second oldest promises a later ballot before it receives the change, and so can
+     * never accept it.
      */
     @Test
-    void whenTheEldestDiesAsItLetsSomebodyInTheOthersHaveAQuorum() {
+    void othersKeepQuorumWhenTheOldestDiesWhileAddingAVoter() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             SimNode d = stage.simulation().join();
@@ -41,7 +42,7 @@ class ElectorateStoriesTest {
                 heard[0] |= named && way.to(stage.c());
                 return named && way.to(stage.b());
             });
-            stage.await("heard of, seed " + seed, () -> heard[0]);
+            stage.await("proposal received, seed " + seed, () -> heard[0]);
             stage.pass(20);
             stage.simulation().kill(stage.a());
             stage.pass(3000);
@@ -51,11 +52,11 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * It is cut off together with another newcomer before it has heard whose votes count:
-     * the two of them must not found an electorate beside the one there is.
+     * A joining member is partitioned together with another one before it learns the
+     * voter set. The two must not create a second voter set.
      */
     @Test
-    void whoHasMetVotersWithoutHearingWhoTheyAreFoundsNoElectorate() {
+    void memberThatHasMetUnknownVotersDoesNotCreateAVoterSet() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             SimNode d = stage.simulation().join();
@@ -72,10 +73,11 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * Both have to confirm from then on, and the newcomer has something to learn first.
+     * Both members must confirm leases from then on, and the new voter has to read the
+     * existing grants first.
      */
     @Test
-    void whoIsAloneKeepsItsQuorumWhenAnotherComes() {
+    void singleMemberKeepsQuorumWhenASecondJoins() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed, new MajorityQuorum(1, true));
             stage.simulation().join();
@@ -88,11 +90,11 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * It was paused when the newcomer came, and was cut off before it woke, so that it
-     * never said that it votes: it goes on alone.
+     * The older member is paused when the new one joins, and is partitioned before it
+     * resumes. It never announces that it votes, and continues alone.
      */
     @Test
-    void whoHasMissedAnElderThatWasSilentFoundsNoElectorate() {
+    void memberThatLostASilentOlderMemberDoesNotCreateAVoterSet() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             stage.a().pause(Duration.ofMillis(300));
@@ -108,11 +110,12 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * Members that started apart have set out to found an electorate, and then meet one
-     * that has one: the eldest has promised itself to accept none that is older.
+     * Members that started in isolation begin to create a voter set, then merge with a
+     * member that already has one. Their oldest member has promised not to accept an
+     * older ballot.
      */
     @Test
-    void whoHasPromisedTheElectorateAwayAndIsTheEldestFollowsItAllTheSame() {
+    void oldestMemberAdoptsTheExistingVoterSetDespiteItsLaterPromise() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             List<SimNode> founders = foundersApart(stage, 2, (from) -> true);
@@ -124,10 +127,11 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * The same, and they part again before one of them has stopped waiting for promises.
+     * As in the previous test, but the sides are partitioned again while one member is
+     * still waiting for promises.
      */
     @Test
-    void whoHasMetVotersSinceItSetOutToFoundAnElectorateGivesThatUp() {
+    void memberAbandonsCreatingAVoterSetAfterMeetingExistingVoters() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = alone(seed);
             List<SimNode> founders = foundersApart(stage, 4, (from) -> from.members().getLast().id().equals(from.id()));
@@ -145,9 +149,9 @@ class ElectorateStoriesTest {
     }
 
     /**
-     * Members that start while the only voter is cut off, and ask each other for
+     * Start members while the only voter is partitioned, and wait until they exchange
      * promises.
-     * @param silent whose promises are lost
+     * @param silent selects the members whose promises are lost
      */
     private static List<SimNode> foundersApart(Stage stage, int count, Predicate<SimNode> silent) {
         stage.simulation().joinWithoutHub();
@@ -160,16 +164,16 @@ class ElectorateStoriesTest {
             asked[0] |= promise;
             return promise && silent.test(from);
         });
-        stage.await("asked for promises", () -> asked[0]);
+        stage.await("first promise", () -> asked[0]);
         return founders;
     }
 
     /**
-     * Two voters leave together. The second is slow to agree that the first one may go,
-     * and has confirmed a member until then that the others do not hear.
+     * Two voters leave together. The second is slow to accept the removal of the first,
+     * and until then confirms the lease of a member that the others cannot reach.
      */
     @Test
-    void theNextVoterGoesWhenNobodyActsByTheVotesOfTheLastElectorateAnyMore() {
+    void nextVoterIsRemovedOnlyAfterLeasesFromThePreviousVoterSetExpire() {
         LongAdder told = new LongAdder();
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
@@ -197,22 +201,23 @@ class ElectorateStoriesTest {
             stage.pass(1500);
             List.of(d, e).forEach(SimNode::drain);
             if (!stage.passUntil(10_000, () -> proposed[0])) {
-                // what is lost for this story has kept the others from beginning it
+                // With this seed, the dropped messages prevented the scenario from
+                // starting.
                 return;
             }
             told.increment();
             stage.pass(870);
             heard[0] = true;
-            stage.await("e is let go, seed " + seed, () -> stage.b().quorum().required() == 2);
+            stage.await("removal of e, seed " + seed, () -> stage.b().quorum().required() == 2);
             stage.c().side().remove(stage.c());
             stage.awaitActive(key, stage.b());
             assertThat(stage.c().active()).as("active, seed %d", seed).isEmpty();
         });
-        assertThat(told.sum()).as("stories that came to it").isGreaterThan(Seeds.count(SEEDS) / 2);
+        assertThat(told.sum()).as("seeds that reached the scenario").isGreaterThan(Seeds.count(SEEDS) / 2);
     }
 
     @Test
-    void whereNotAllMayVoteThereIsAWarning() {
+    void warnsWhenNotAllMembersCanVote() {
         Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members are voters"));
         stage.join();
@@ -221,14 +226,14 @@ class ElectorateStoriesTest {
     }
 
     @Test
-    void whoComesForALostVoterIsNoReasonToWarn() {
+    void doesNotWarnWhenAMemberReplacesALostVoter() {
         Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         stage.simulation().kill(stage.c());
         stage.join();
         assertThat(stage.simulation().trace()).noneMatch((line) -> line.contains("members are voters"));
     }
 
-    /** One member, which votes alone, and runs a child. */
+    /** Create a cluster with a single voter that runs one child. */
     private static Stage alone(long seed) {
         return alone(seed, new DynamicQuorum(50, Duration.ofSeconds(30)));
     }

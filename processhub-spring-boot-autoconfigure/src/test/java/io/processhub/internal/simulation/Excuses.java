@@ -9,14 +9,20 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import org.jspecify.annotations.Nullable;
 
-/** What nobody can be blamed for, as the map has lost it or the cluster was apart. */
+/**
+ * Tracks the cases that are exempt from the checks because the map lost data or the
+ * cluster was partitioned.
+ */
 final class Excuses {
 
     private final Simulation simulation;
 
     private final Scheduler scheduler;
 
-    /** Children of which the map has lost a row: for half a minute two may run. */
+    /**
+     * Children whose record the map has lost, with the end of the 30 s in which they may
+     * run twice.
+     */
     private final Map<ChildKey, Instant> excused = new HashMap<>();
 
     Excuses(Simulation simulation, Scheduler scheduler) {
@@ -30,8 +36,10 @@ final class Excuses {
     }
 
     /**
-     * What is in no row of the map and in no view is lost with the last who knew it.
-     * @param known stopped children of which somebody knew before
+     * Exempt the children that are no longer in any map or view, because their data was
+     * lost with the last member that held it.
+     * @param known the stopped children whose tombstones existed before that member was
+     * lost
      */
     void excuseUnknown(List<ChildKey> known) {
         for (ChildKey key : List.copyOf(this.simulation.client().promised())) {
@@ -40,7 +48,7 @@ final class Excuses {
                 .all()
                 .stream()
                 .allMatch((side) -> side.alive().isEmpty() || !side.map().knows(key)) && !viewed) {
-                this.simulation.note("nobody alive knows " + key);
+                this.simulation.note("no live member has a record of " + key);
                 this.simulation.client().excuse(key);
             }
         }
@@ -63,14 +71,14 @@ final class Excuses {
         return row != null && row.isRemoved();
     }
 
-    /** Whether the map has lost the row of this child a moment ago. */
+    /** Return whether the map recently lost the record of this child. */
     boolean isExcused(ChildKey key) {
         return this.scheduler.now().isBefore(this.excused.getOrDefault(key, Instant.MIN));
     }
 
     /**
-     * Whether both sides of a split may have given the same number to different things,
-     * and have yet to sort that out.
+     * Return whether the sides of a partition may have issued the same epoch twice and
+     * may not have resolved the conflict yet.
      */
     boolean isExcusedAsApart() {
         return !this.simulation.setup().isQuorate()

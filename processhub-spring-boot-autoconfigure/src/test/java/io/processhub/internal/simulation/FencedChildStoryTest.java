@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A child that finds that it may not act, while its member renews its lease. */
+/** Tests a child that is fenced while its member continues to renew its lease. */
 class FencedChildStoryTest {
 
     @Test
-    void anotherIncarnationActsInItsPlaceAndNobodyTakesItOver() {
+    void fencedChildIsRestartedLocallyWithoutTakeover() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());

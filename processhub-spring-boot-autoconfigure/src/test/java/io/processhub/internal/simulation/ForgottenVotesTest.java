@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Five members, of which three are a quorum, and of which so many are started again that
- * too few remember what was granted.
+ * Tests five members with a quorum of three, of which so many restart that too few
+ * remember the grants.
  */
 class ForgottenVotesTest {
 
@@ -26,7 +26,7 @@ class ForgottenVotesTest {
 
     private void run() {
         this.stage.start(KEY, this.stage.a());
-        this.stage.await("runs", this::isRunning);
+        this.stage.await("child running", this::isRunning);
     }
 
     private boolean isRunning() {
@@ -34,13 +34,13 @@ class ForgottenVotesTest {
     }
 
     @Test
-    void whenThreeCrashAndComeBackTheyHaveAQuorum() {
+    void quorumReturnsAfterThreeMembersCrashAndRestart() {
         Seeds.play(10, Churn::crashOfThree);
     }
 
-    /** It votes until one of those that have just come back does. */
+    /** The leaving member continues to vote until one of the restarted members can. */
     @Test
-    void whoLeavesWhileOthersLearnWhatWasGrantedTakesNoQuorumAlong() {
+    void quorumSurvivesAMemberLeavingWhileRestartedVotersReadGrants() {
         run();
         Stream.of(this.stage.c(), this.d).forEach((node) -> {
             this.stage.simulation().kill(node);
@@ -50,26 +50,27 @@ class ForgottenVotesTest {
         this.e.drain();
         boolean lost = this.stage.passUntil(10_000, () -> !this.stage.a().quorum().held());
         assertThat(lost).as("quorum lost").isFalse();
-        assertThat(this.e.isAlive()).as("still there").isFalse();
+        assertThat(this.e.isAlive()).as("leaving member is alive").isFalse();
         assertThat(this.stage.simulation().alive()).hasSize(4).allMatch((node) -> node.quorum().held());
     }
 
     /**
-     * One has left in order, so four vote. Two of them are lost: if they live, cut off
-     * together with somebody new, they see just what the other two see.
+     * One member leaves gracefully, so four vote. Two of them are then lost. If they were
+     * alive and partitioned together with a new member, their side would look exactly
+     * like this one.
      */
     @Test
-    void whereBothSidesOfASplitWouldSeeTheSameSomebodyHasToSayWhoIsGone() {
+    void symmetricLossOfVotersRequiresAClusterSizeReset() {
         run();
         this.e.drain();
-        this.stage.await("four", () -> !this.e.isAlive());
+        this.stage.await("e has left", () -> !this.e.isAlive());
         this.stage.pass(5000);
         Stream.of(this.stage.c(), this.d).forEach(this.stage.simulation()::kill);
         this.stage.simulation().succeed(this.e);
         this.stage.pass(60_000);
         assertThat(this.stage.simulation().alive()).hasSize(3).noneMatch((node) -> node.quorum().held());
         this.stage.a().signal(new CoordinatorInput.ResetClusterSize(3));
-        this.stage.await("runs again", this::isRunning);
+        this.stage.await("child running again", this::isRunning);
     }
 
 }

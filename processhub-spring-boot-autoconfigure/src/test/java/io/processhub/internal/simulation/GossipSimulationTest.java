@@ -17,19 +17,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Lives of a cluster whose news spread by gossip, to so few members in a round that they
- * must be passed on.
+ * Simulates gossip with so few recipients per round that updates must be forwarded to
+ * reach all members.
  */
 class GossipSimulationTest {
 
     @ParameterizedTest
     @MethodSource
-    void everythingHoldsThatHoldsWhenNewsGoToAll(PartitionToleranceStrategy tolerance, SynchronizationStrategy gossip) {
+    void invariantsHoldWithGossip(PartitionToleranceStrategy tolerance, SynchronizationStrategy gossip) {
         long answers = Seeds.sum(5, (seed) -> Chaos.spreading(seed, tolerance, gossip));
-        assertThat(answers).as("calls that were answered").isPositive();
+        assertThat(answers).as("completed client calls").isPositive();
     }
 
-    static Stream<Arguments> everythingHoldsThatHoldsWhenNewsGoToAll() {
+    static Stream<Arguments> invariantsHoldWithGossip() {
         return Stream.of(arguments(new Divergence(), gossip(1, false)), arguments(new Divergence(), gossip(1, true)),
                 arguments(new Divergence(), gossip(2, false)),
                 arguments(new MajorityQuorum(1, true), gossip(1, false)));

@@ -16,8 +16,8 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest electorate that each member was told of, as an onlooker sees it: what there
- * has to be a quorum of.
+ * Observes messages to track the latest voter set that each member has received. The
+ * checks use this to decide whether the cluster should be able to regain its quorum.
  */
 final class HeardElectorates {
 
@@ -35,7 +35,7 @@ final class HeardElectorates {
         }
     }
 
-    /** The electorate that a message is about, if it says which. */
+    /** Return the voter set that a message carries, if any. */
     static @Nullable VoterSet in(Message message) {
         return switch (message) {
             case VotingMessage.Propose propose -> propose.electorate();
@@ -49,16 +49,16 @@ final class HeardElectorates {
         };
     }
 
-    /** Whether a message tells of an electorate in which a member votes. */
+    /** Return whether a message carries a voter set that includes the given member. */
     static boolean names(Message message, SimNode node) {
         VoterSet electorate = in(message);
         return electorate != null && electorate.voters().containsKey(node.id().address());
     }
 
     /**
-     * Whether most voters of the latest one are the very members that were let in, so
-     * that they have forgotten nothing; and of the one before it, unless most of those
-     * had heard of the latest one: they have to agree to it.
+     * Return whether a majority of the latest voter set is alive and has not restarted,
+     * and so has lost no state. The previous voter set has to accept the change, so the
+     * same must hold for it unless its majority has already received the latest set.
      */
     boolean canGoOn(Collection<SimNode> alive) {
         VoterSet last = latest(alive).orElse(null);
@@ -68,8 +68,9 @@ final class HeardElectorates {
     }
 
     /**
-     * Whether somebody knows the latest one, and somebody is at the address of each voter
-     * of all of them: whoever is here can begin anew then, whatever was forgotten.
+     * Return whether a live member knows the latest voter set, and every address in any
+     * voter set has a live member. The members can then reset the voter set regardless of
+     * lost state.
      */
     boolean canBeginAnew(Collection<SimNode> alive) {
         Set<String> here = alive.stream().map((node) -> node.id().address()).collect(Collectors.toSet());

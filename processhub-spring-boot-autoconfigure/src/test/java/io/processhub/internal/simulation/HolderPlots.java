@@ -8,8 +8,8 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * Steps of each {@link Story} in which the holder of a child is cut off, frozen or
- * answered late.
+ * The steps of each {@link Story} in which the holder of a child is partitioned, is
+ * paused or receives late responses.
  */
 final class HolderPlots {
 
@@ -58,7 +58,7 @@ final class HolderPlots {
         stage.pass(3000);
         stage.simulation().network().weather(Weather.FAIR);
         stage.simulation().sides().merge();
-        // what had not begun was refused when the quorum was lost
+        // The pending start was rejected when the quorum was lost.
         stage.pass(1000);
         stage.start(key, stage.a());
         stage.awaitActive(key, stage.a());

@@ -21,23 +21,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Hot swaps with handover of which each step goes wrong: whoever it is that dies, or
- * whatever is lost, one copy goes on, from the newest state there is.
+ * Injects a fault into each step of a hot swap with handover. Whichever member dies or
+ * message is lost, exactly one instance must continue from the latest state.
  */
 class HotSwapStoriesTest {
 
     private static final int SEEDS = 2;
 
-    /** A child on its way from one member to another one, and the third one. */
+    /** A migration of a child between two of the three members. */
     private record Move(Stage stage, ChildKey key, SimNode from, SimNode to) {
 
         void await(String what, Predicate<Move> condition) {
             if (!this.stage.passUntil(90_000, () -> condition.test(this))) {
-                throw new IllegalStateException("never came to: " + what);
+                throw new IllegalStateException("Timed out waiting for: " + what);
             }
         }
 
-        /** Loses messages like these for a while. */
+        /** Drop matching messages for three seconds. */
         void lose(Predicate<Message> lost) {
             this.stage.lose((from, way) -> lost.test(way.message()));
             this.stage.pass(3000);
@@ -55,7 +55,7 @@ class HotSwapStoriesTest {
 
     }
 
-    /** What goes wrong. */
+    /** A fault that is injected during the migration. */
     enum Mishap {
 
         OLD_DIES_BEFORE_EXPORT {
@@ -123,26 +123,29 @@ class HotSwapStoriesTest {
 
     }
 
-    static Stream<Arguments> mishaps() {
+    static Stream<Arguments> faults() {
         return Stream.of(Mishap.values())
-            .flatMap((mishap) -> Stream.of(new Divergence(), new MajorityQuorum(1, true))
-                .map((tolerance) -> Arguments.of(mishap, tolerance)));
+            .flatMap((fault) -> Stream.of(new Divergence(), new MajorityQuorum(1, true))
+                .map((tolerance) -> Arguments.of(fault, tolerance)));
     }
 
     @ParameterizedTest
-    @MethodSource("mishaps")
-    void oneCopyGoesOnFromTheNewestState(Mishap mishap, PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> play(seed, mishap, tolerance));
+    @MethodSource("faults")
+    void oneInstanceContinuesFromTheLatestState(Mishap fault, PartitionToleranceStrategy tolerance) {
+        Seeds.play(SEEDS, (seed) -> play(seed, fault, tolerance));
     }
 
-    /** The child asked for time, or could not export its state. */
+    /**
+     * Request the move again, in case the child deferred it or failed to export its
+     * state.
+     */
     private static void again(Move move) {
         if (move.from().running().containsKey(move.key())) {
             move.from().signal(new CoordinatorInput.Move(2, move.key(), move.to().id()));
         }
     }
 
-    private static void play(long seed, Mishap mishap, PartitionToleranceStrategy tolerance) {
+    private static void play(long seed, Mishap fault, PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(seed, tolerance, new HotSwap(true));
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.simulation().client().start(stage.a(), List.of(Simulation.spec(key)));
@@ -152,11 +155,11 @@ class HotSwapStoriesTest {
         stage.a().signal(new CoordinatorInput.Move(1, key, stage.b().id()));
         stage.simulation().scheduler().after(Duration.ofSeconds(31), () -> again(move));
         stage.simulation().scheduler().after(Duration.ofSeconds(62), () -> again(move));
-        mishap.happen(move);
+        fault.happen(move);
         stage.pass(45_000);
-        // it may be on its way at this very moment
+        // The child may be migrating at this moment.
         assertThat(stage.passUntil(5000, () -> copies(stage, key) == 1))
-            .as("%s, seed %d: %d copies", mishap, seed, copies(stage, key))
+            .as("%s, seed %d: %d copies", fault, seed, copies(stage, key))
             .isTrue();
     }
 
@@ -166,7 +169,7 @@ class HotSwapStoriesTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void withoutHandoverTheOldOneRunsUntilTheNewOneDoes(PartitionToleranceStrategy tolerance) {
+    void withoutHandoverTheOldInstanceRunsUntilTheNewOneStarts(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance, new HotSwap(false));
             ChildKey key = stage.child(stage.a(), stage.b());
@@ -175,20 +178,20 @@ class HotSwapStoriesTest {
             stage.pass(2000);
             stage.a().signal(new CoordinatorInput.Move(1, key, stage.b().id()));
             int overlap = 0;
-            // how long a child takes to end when it is told to does not count
+            // The time that the old instance takes to stop does not count as overlap.
             while (stage.a().running().containsKey(key) || copies(stage, key) != 1) {
                 assertThat(copies(stage, key)).as("copies, seed %d", seed).isBetween(1L, 2L);
                 overlap += (copies(stage, key) == 2 && stage.a().children().isWorking()) ? 1 : 0;
                 stage.pass(1);
             }
             assertThat(stage.b().running()).containsKey(key);
-            assertThat(overlap).as("milliseconds both run, seed %d", seed).isBetween(1, 6000);
+            assertThat(overlap).as("overlap in milliseconds, seed %d", seed).isBetween(1, 6000);
         });
     }
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void aMoveThatMembersComeIntoIsAnsweredAndTheChildGoesWhereItBelongs(PartitionToleranceStrategy tolerance) {
+    void membershipChangeFailsAPendingMoveAndTheChildRunsOnItsOwner(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance, new HotSwap(true));
             ChildKey key = stage.child(stage.a(), stage.b());
@@ -211,9 +214,9 @@ class HotSwapStoriesTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void aWishOutlivesTheEndOfAnEarlierOne(PartitionToleranceStrategy tolerance) {
+    void moveRequestSurvivesTheTimeoutOfAnEarlierRequest(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(Seeds.one(), tolerance, new HotSwap(true));
-        // the child must not refuse the one move that is asked for
+        // The child must not reject the requested move.
         stage.simulation().setup().calmChildren();
         ChildKey key = stage.child(stage.a(), stage.b());
         stage.start(key, stage.a());

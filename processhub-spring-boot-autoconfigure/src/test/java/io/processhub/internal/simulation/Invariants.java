@@ -6,7 +6,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 
-/** What must always hold, checked after every event. */
+/** The safety properties that are checked after every simulated event. */
 final class Invariants {
 
     private final Simulation simulation;
@@ -17,7 +17,10 @@ final class Invariants {
 
     private final Map<ChildKey, Turn> lastActive = new HashMap<>();
 
-    /** Until then two may be active, as the arbiter has forgotten which side lost. */
+    /**
+     * Until this time a child may be active twice, because the arbiter has lost the
+     * record of which side won.
+     */
     private Instant doubtUntil = Instant.MIN;
 
     private long checked;
@@ -51,17 +54,20 @@ final class Invariants {
     }
 
     /**
-     * A replica of the database takes over that lacks the last ruling. Both sides may go
-     * on until each has asked it again, or for as long as they do without.
+     * Fail over to a database replica that lacks the latest arbiter record. Both sides
+     * may continue until they query the database again or their outage timeout expires.
      */
     void failOver() {
         if (this.simulation.arbiter().failOver()) {
-            this.simulation.note("the arbiter forgets its last ruling");
+            this.simulation.note("the arbiter loses its latest record");
             this.doubtUntil = this.scheduler.now().plus(this.setup.tolerance().arbiterOutage().orElseThrow());
         }
     }
 
-    /** Under a quorum strategy two are never active, whatever the network does. */
+    /**
+     * Check that no child is active twice, which a quorum strategy guarantees under any
+     * network fault.
+     */
     private void checkActive() {
         if (this.scheduler.now().isBefore(this.doubtUntil)) {
             this.lastActive.clear();
@@ -79,7 +85,10 @@ final class Invariants {
         }
     }
 
-    /** Nobody is active under an epoch that is past, or that somebody else had. */
+    /**
+     * Check that no child is active under an outdated epoch or one that another member
+     * has used.
+     */
     private void checkOrder(ChildKey key, long epoch, SimNode node) {
         Turn last = this.lastActive.put(key, new Turn(epoch, node));
         if (last != null && (last.epoch() > epoch || last.epoch() == epoch && last.node() != node)) {
@@ -88,7 +97,7 @@ final class Invariants {
         }
     }
 
-    /** Whether somebody was active under the epoch, or a later one. */
+    /** Return whether the child has been active under this epoch or a later one. */
     boolean wasActive(ChildKey key, long epoch) {
         Turn last = this.lastActive.get(key);
         return last != null && last.epoch() >= epoch;

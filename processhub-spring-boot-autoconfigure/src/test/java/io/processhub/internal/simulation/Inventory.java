@@ -18,14 +18,15 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 
-/** Who runs which replica of what, or may run it. */
+/** A snapshot of which members run, or hold claims for, the replicas of each child. */
 final class Inventory {
 
     private final Map<ChildKey, Map<MemberId, Claim>> replicas = new TreeMap<>();
 
     /**
-     * What has a thread.
-     * @param retiring whether those count too that run only until their successors do
+     * Collect the replicas that have a thread.
+     * @param retiring whether to include instances that run only until their successors
+     * have started
      */
     static Inventory running(List<SimNode> nodes, boolean retiring) {
         Inventory inventory = new Inventory();
@@ -37,7 +38,7 @@ final class Inventory {
         return inventory;
     }
 
-    /** What may have a thread, or should. */
+    /** Collect the claims in the given records. */
     static Inventory claims(List<ChildRecord> rows) {
         Inventory inventory = new Inventory();
         rows.stream().filter((row) -> !row.isSettled()).forEach((row) -> {
@@ -55,12 +56,12 @@ final class Inventory {
         return this.replicas.keySet();
     }
 
-    /** No child has more replicas, nor more active ones, than it may have. */
+    /** Check that no child has too many replicas or too many active replicas. */
     void checkMost(int copies, boolean oneActive, Predicate<ChildKey> excused) {
         this.replicas.forEach((key, claims) -> {
             boolean twoActive = oneActive && active(claims).size() > 1;
             if ((claims.size() > copies || twoActive) && !excused.test(key)) {
-                throw new AssertionError("too many run " + key + ": " + claims.values());
+                throw new AssertionError("too many instances of " + key + ": " + claims.values());
             }
         });
     }
@@ -76,7 +77,8 @@ final class Inventory {
     }
 
     /**
-     * Every child runs on its owners, and exactly one replica is active if that is so.
+     * Check that every child runs on its owners, with the expected number of active
+     * replicas.
      */
     void checkOwners(DistributionStrategy distribution, List<Member> members, int copies, boolean oneActive) {
         List<ChildSpec> specs = new ArrayList<>(keys().stream().map(Simulation::spec).toList());
@@ -88,7 +90,7 @@ final class Inventory {
             }
             int expected = oneActive ? 1 : claims.size();
             if (active(claims).size() != expected) {
-                throw new AssertionError(expected + " should be active of " + key + ": " + claims.values());
+                throw new AssertionError(expected + " active replicas expected for " + key + ": " + claims.values());
             }
         });
     }

@@ -18,15 +18,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Starts that are on their way for long. */
+/** Tests start requests that are delayed in the network. */
 class LateStartStoryTest {
 
-    /** The call takes 10 s, and may happen for 10 s more. */
+    /**
+     * Exceeds the 10 s call timeout plus the 10 s in which a late start is still
+     * accepted.
+     */
     private static final Duration TOO_LATE = Duration.ofSeconds(25);
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void oneThatNobodyWaitsForLeavesNothingBehind(PartitionToleranceStrategy tolerance) {
+    void abandonedStartIsRolledBack(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.simulation()
@@ -34,17 +37,17 @@ class LateStartStoryTest {
             .weather((from, to, message) -> (message instanceof Message.StartChildren && from == stage.a()) ? TOO_LATE
                     : Duration.ZERO);
         stage.start(key, stage.a());
-        stage.await("an answer", () -> stage.simulation().client().answers() == 1);
+        stage.await("the start result", () -> stage.simulation().client().answers() == 1);
         assertThat(stage.simulation().client().errors()).hasOnlyElementsOfType(ChildError.TimedOut.class);
         stage.await("the start", () -> stage.a().view().row(key) != null);
-        stage.await("its end", () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.await("the child's removal", () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
         stage.pass(10_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
     }
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void oneOfTheConfigurationDoesNotUndoAStopThatOvertakesIt(PartitionToleranceStrategy tolerance) {
+    void configuredStartDoesNotUndoAStopThatOvertakesIt(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.start(key, stage.b());
@@ -56,14 +59,14 @@ class LateStartStoryTest {
         SimClient client = stage.simulation().client();
         client.startUnlessStopped(stage.a(), List.of(Simulation.spec(key)));
         client.stop(stage.c(), List.of(key));
-        stage.await("its end", () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.await("the child's removal", () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
         stage.pass(10_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
         assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartAnswer.STOPPED));
     }
 
     @Test
-    void oneOfTheConfigurationStaysThoughWhoAskedForItWasCutOffBeforeTheAnswer() {
+    void configuredChildKeepsRunningWhenTheRequesterIsPartitionedBeforeTheResponse() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         Simulation simulation = stage.simulation();
         ChildKey key = stage.child(stage.b(), stage.a());
@@ -75,7 +78,7 @@ class LateStartStoryTest {
         assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.TimedOut.class);
         stage.lose((from, way) -> false);
         simulation.sides().heal();
-        stage.await("the row on who has asked", () -> stage.c().view().row(key) != null);
+        stage.await("the record in the requester's view", () -> stage.c().view().row(key) != null);
         stage.pass(10_000);
         assertThat(simulation.alive()).filteredOn((node) -> node.active().containsKey(key)).hasSize(1);
     }

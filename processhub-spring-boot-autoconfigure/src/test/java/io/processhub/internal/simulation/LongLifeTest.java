@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * One cluster in which much happens: starts, stops, crashes, joins and more, while
- * messages get lost. {@code -Dprocesshub.life=10000} lets 10,000 things happen.
+ * Runs one cluster through many starts, stops, crashes, joins and lost messages. Set the
+ * number of actions with, for example, {@code -Dprocesshub.life=10000}.
  */
 class LongLifeTest {
 
@@ -31,18 +31,18 @@ class LongLifeTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void inTheEndAllViewsAreEqualAndSayWhatRuns(SynchronizationStrategy strategy) {
-        assertThat(Chaos.live(Seeds.one(), ACTIONS, strategy)).as("calls that were answered")
+    void allViewsConvergeAndMatchTheRunningChildren(SynchronizationStrategy strategy) {
+        assertThat(Chaos.live(Seeds.one(), ACTIONS, strategy)).as("completed client calls")
             .isGreaterThan(ACTIONS / 10);
     }
 
     @Test
     @SuppressWarnings("unchecked")
-    void aMemberThatHasSeenManyChangesRemembersAndDoesNoMoreThanAfter1000() throws Exception {
+    void memoryAndWorkDoNotGrowWithTheNumberOfChanges() throws Exception {
         List<Map<String, Long>> found = (List<Map<String, Long>>) new WorkLoader()
-            .method(Ageing.class, "live", int[].class)
+            .method(Ageing.class, "measure", int[].class)
             .invoke(null, new int[] { 1000, LongRun.size(6000, 100_000) });
-        // bounded by itself: changes for voters that are behind
+        // This log of changes for lagging voters has its own size limit.
         found.forEach((what) -> what.remove("Holdings.log"));
         assertThat(found.getFirst().get("all steps")).isGreaterThan(10_000);
         assertThat(found.getLast()).allSatisfy((what, many) -> assertThat(many).as(what)

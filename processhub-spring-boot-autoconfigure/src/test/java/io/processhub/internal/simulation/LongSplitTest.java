@@ -10,18 +10,16 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A member comes back after a long time, and knows what the others have long forgotten.
- */
+/** Tests a member that returns from a long partition with outdated registry records. */
 class LongSplitTest {
 
     private static final int SEEDS = 1;
 
-    /** Three times as long as stopped children are remembered while nobody is missed. */
+    /** Three times the tombstone retention that applies while no member is missing. */
     private static final int MINUTES = 30;
 
     @Test
-    void whatWasStoppedMeanwhileStaysStopped() {
+    void childStoppedDuringThePartitionStaysStopped() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             ChildKey key = stage.child(stage.c(), stage.b());
@@ -30,14 +28,14 @@ class LongSplitTest {
             stage.await("taken over", () -> stage.b().running().containsKey(key));
             stage.simulation().client().stop(stage.a(), List.of(key));
             stage.await("stopped", () -> stage.simulation().client().stopped().contains(key));
-            // it has never met the one that is missed
+            // This member has never seen the partitioned member.
             SimNode newcomer = stage.join();
             stage.pass(MINUTES * 60_000);
             stage.simulation().sides().heal();
             for (int i = 0; i < 30_000; i++) {
                 stage.pass(1);
                 assertThat(stage.b().running()).as("on b, seed %d", seed).doesNotContainKey(key);
-                assertThat(newcomer.running()).as("on the newcomer, seed %d", seed).doesNotContainKey(key);
+                assertThat(newcomer.running()).as("on the new member, seed %d", seed).doesNotContainKey(key);
             }
             stage.simulation().alive().forEach((node) -> {
                 ChildRecord row = node.view().row(key);

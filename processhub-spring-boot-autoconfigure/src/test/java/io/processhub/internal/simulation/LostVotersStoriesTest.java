@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Most voters are lost, or seem to be: when the others may go on without them, and when
- * not.
+ * Tests when the remaining members may continue after a majority of the voters is lost or
+ * appears to be.
  */
 class LostVotersStoriesTest {
 
@@ -29,12 +29,12 @@ class LostVotersStoriesTest {
     private static final int SEEDS = 3;
 
     /**
-     * However many members there are by then, and however long it is ago: those who are
-     * lost could go on elsewhere.
+     * Neither new members nor elapsed time restore the quorum, because the lost voters
+     * could be running elsewhere.
      */
     @ParameterizedTest
     @MethodSource
-    void whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo(PartitionToleranceStrategy tolerance, int lost) {
+    void replacingAMajorityOfVotersRequiresAClusterSizeReset(PartitionToleranceStrategy tolerance, int lost) {
         Stage stage = new Stage(Seeds.one(), tolerance);
         stage.run(KEY, stage.a());
         Stream.of(stage.a(), stage.b()).limit(lost).forEach(stage.simulation()::kill);
@@ -44,18 +44,20 @@ class LostVotersStoriesTest {
         List<SimNode> alive = stage.simulation().alive();
         assertThat(alive).hasSize(5 - lost).noneMatch((node) -> node.quorum().held());
         stage.c().signal(new CoordinatorInput.ResetClusterSize(alive.size()));
-        stage.await("runs again", () -> alive.stream().anyMatch((node) -> node.active().containsKey(KEY)));
+        stage.await("child running again", () -> alive.stream().anyMatch((node) -> node.active().containsKey(KEY)));
     }
 
-    static Stream<Arguments> whenMostVotersAreLostAndReplacedElsewhereSomebodyHasToSaySo() {
+    static Stream<Arguments> replacingAMajorityOfVotersRequiresAClusterSizeReset() {
         return Stream.of(Arguments.of(new MajorityQuorum(1, true), 2), Arguments.of(new StaticQuorum(2, false), 2),
                 Arguments.of(new DynamicQuorum(60, Duration.ofSeconds(30)), 2),
                 Arguments.of(new StaticQuorum(1, false), 1));
     }
 
-    /** It does not have to wait until the others are missed. */
+    /**
+     * The reset does not have to wait until the cluster removes the unresponsive members.
+     */
     @Test
-    void whoSaysHowManyAreLeftMeansThoseWhoAnswer() {
+    void clusterSizeResetCountsOnlyResponsiveMembers() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         stage.run(KEY, stage.a());
         stage.lose((from, way) -> from != stage.c());
@@ -69,22 +71,24 @@ class LostVotersStoriesTest {
 
     @ParameterizedTest
     @MethodSource("quorums")
-    void whenMostVotersComeBackAtOtherAddressesTheirNamesSaySo(PartitionToleranceStrategy tolerance) {
+    void votersThatRestartAtNewAddressesAreRecognizedByName(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance);
             stage.run(KEY, stage.a());
             List<SimNode> lost = List.of(stage.a(), stage.b());
             lost.forEach(stage.simulation()::kill);
             lost.forEach(stage.simulation()::comeBackElsewhere);
-            stage.await("runs again",
+            stage.await("child running again",
                     () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
         });
     }
 
-    /** One of them was started again where it was, or is where another one was. */
+    /**
+     * One member restarts at its own address or at the address of the other lost voter.
+     */
     @ParameterizedTest
     @MethodSource("quorums")
-    void whoComesBackAtTheAddressOfAVoterIsNotTheOneThatVoted(PartitionToleranceStrategy tolerance) {
+    void memberRestartedAtAVotersAddressIsNotMistakenForThatVoter(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance);
             stage.run(KEY, stage.a());
@@ -92,7 +96,7 @@ class LostVotersStoriesTest {
             boolean moved = seed % 2 == 0;
             stage.simulation().comeBackElsewhere(moved ? stage.b() : stage.a());
             stage.simulation().comeBackAt(moved ? stage.a() : stage.b(), stage.b());
-            stage.await("runs again",
+            stage.await("child running again",
                     () -> stage.simulation().alive().stream().anyMatch((node) -> node.active().containsKey(KEY)));
         });
     }
@@ -101,9 +105,11 @@ class LostVotersStoriesTest {
         return Stream.of(new MajorityQuorum(1, true), new MajorityQuorum(3, true), new StaticQuorum(2, false));
     }
 
-    /** One of them was only frozen, and wakes when the others have gone on without it. */
+    /**
+     * One voter was only paused, and resumes after the others have continued without it.
+     */
     @Test
-    void whoWakesAfterSomebodyCameByItsNameActsNoMore() {
+    void pausedVoterStaysInactiveAfterAnotherMemberTakesItsName() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             stage.run(KEY, stage.a());
@@ -123,9 +129,9 @@ class LostVotersStoriesTest {
         });
     }
 
-    /** They live, and are cut off. */
+    /** The original voters are alive but partitioned. */
     @Test
-    void nobodyIsTakenForGoneWhoseNameTwoHad() {
+    void voterIsNotConsideredDeadIfItsNameWasUsedByTwoLiveMembers() {
         Stage stage = new Stage(Seeds.one(), new StaticQuorum(2, false));
         stage.run(KEY, stage.a());
         List<SimNode> others = List.of(stage.a(), stage.b());
@@ -138,9 +144,9 @@ class LostVotersStoriesTest {
         assertThat(doubles).noneMatch((node) -> node.quorum().held());
     }
 
-    /** They do not hear each other, though the cluster has not parted yet. */
+    /** The two groups cannot reach each other, although the cluster has not split yet. */
     @Test
-    void nobodyBeginsAnewBesideVotersWhoAreEnough() {
+    void voterSetIsNotResetWhileOtherVotersStillFormAQuorum() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(1, true));
         SimNode d = stage.join();
         SimNode e = stage.join();

@@ -10,7 +10,9 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.CoordinatorInput;
 
-/** Single faults and calls; the seed chooses whom they hit, and for how long. */
+/**
+ * Individual faults and client calls. The seed determines their targets and durations.
+ */
 final class Mishaps {
 
     static final List<ChildKey> KEYS = IntStream.range(0, 12).mapToObj((i) -> ChildKey.of("k" + i)).toList();
@@ -90,7 +92,7 @@ final class Mishaps {
         this.simulation.client().change(node, keys);
     }
 
-    /** Sometimes two at once. */
+    /** Crash a member, and sometimes a second one at the same time. */
     private void crash(SimNode node) {
         if (othersStay(node)) {
             this.simulation.crash(node);
@@ -111,7 +113,7 @@ final class Mishaps {
         }
     }
 
-    /** One way, or both. */
+    /** Cut the link to another member in one or both directions. */
     private void cut(SimNode node) {
         SimNode other = any(this.simulation.alive());
         Duration duration = Duration.ofMillis(this.random.nextInt(6000));
@@ -123,7 +125,8 @@ final class Mishaps {
     }
 
     /**
-     * From all but the eldest, who is never secluded: others would find no cluster then.
+     * Isolate a member from all but the oldest member. The oldest is never isolated,
+     * because other members could then not find the cluster.
      */
     void seclude(SimNode node) {
         if (node == this.simulation.alive().getFirst()) {
@@ -176,7 +179,7 @@ final class Mishaps {
         }
     }
 
-    /** A while with little faults only. */
+    /** Advance time, then inject one minor fault. */
     void pass() {
         this.simulation.run(Duration.ofMillis(this.random.nextInt(3000)));
         switch (this.random.nextInt(5)) {
@@ -193,7 +196,10 @@ final class Mishaps {
             .after(Duration.ofMillis(this.random.nextInt(5000)), () -> this.simulation.comeBackElsewhere(node));
     }
 
-    /** Somebody takes a member for dead that lives, or is frozen and will wake. */
+    /**
+     * Start a second member with the name of one that is running or only paused, as an
+     * orchestrator does when it wrongly considers a member dead.
+     */
     void doubleName(SimNode node) {
         if (this.random.nextBoolean()) {
             this.simulation.sides().freeze(node);
@@ -211,9 +217,10 @@ final class Mishaps {
 
     /**
      * Step the database's clock repeatedly. It never steps forward while it is behind the
-     * members' clocks: a member that starts just then cannot detect the step.
+     * members' clocks, because a member that starts at that time cannot detect the step.
      * @param offset the sum of the steps so far
-     * @param ahead whether it jumps around ahead of the members, or only steps back
+     * @param ahead whether the clock varies ahead of the members' clocks, or only steps
+     * back
      */
     void stepArbiterClock(Duration offset, boolean ahead) {
         this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(6000)), () -> {
@@ -231,7 +238,7 @@ final class Mishaps {
             SimNode node = any(this.simulation.alive());
             switch (this.random.nextInt(5)) {
                 case 0 -> {
-                    this.simulation.note("arbiter away " + duration);
+                    this.simulation.note("arbiter unavailable " + duration);
                     this.simulation.arbiter().away(duration);
                 }
                 case 1, 2 -> {

@@ -5,12 +5,12 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Makes strategies throw now and then, from any of their methods. */
+/** Wraps strategies so that any of their methods throws at random. */
 final class Moods {
 
     private final Scheduler scheduler;
 
-    /** Methods that have thrown. */
+    /** The names of the methods that have thrown. */
     private final Set<String> thrown;
 
     private boolean over;
@@ -22,7 +22,7 @@ final class Moods {
         this.thrown = thrown;
     }
 
-    /** What a strategy throws. */
+    /** The injected exception. */
     private static final class MoodException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -33,7 +33,7 @@ final class Moods {
 
     }
 
-    /** A strategy in a mood. */
+    /** Return a proxy that fails 10% of the calls to the strategy. */
     <T> T moody(Class<T> contract, T strategy) {
         return contract.cast(Proxy.newProxyInstance(contract.getClassLoader(), new Class<?>[] { contract },
                 (proxy, method, arguments) -> {
@@ -51,7 +51,10 @@ final class Moods {
                 }));
     }
 
-    /** An application whose strategies throw before its hub runs does not start. */
+    /**
+     * Suspend the faults while a member is created, because a strategy that throws at
+     * that point fails application startup.
+     */
     <T> T duringStart(Supplier<T> start) {
         this.asleep = true;
         T started = start.get();
@@ -59,7 +62,7 @@ final class Moods {
         return started;
     }
 
-    /** From now on strategies answer. */
+    /** Stop injecting faults. */
     void end() {
         this.over = true;
     }

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Lives of a cluster whose strategies of all five kinds throw now and then.
- */
+/** Simulates clusters in which all five kinds of strategy throw at random. */
 class MoodyStrategiesTest {
 
     private static final int SEEDS = 10;
@@ -29,15 +27,15 @@ class MoodyStrategiesTest {
     private static final int MOST_SEEDS = 1000;
 
     /**
-     * Asked before a hub starts, by its threads for children, or when people want
-     * something: BrokenStrategiesTest lets them throw.
+     * Methods that are called only before a hub starts, on child threads or for operator
+     * actions. {@code BrokenStrategiesTest} covers them.
      */
     private static final List<String> ASKED_ELSEWHERE = List.of("DistributionStrategy.shares",
             "RedundancyStrategy.signals", "PartitionToleranceStrategy.resized",
             "PartitionToleranceStrategy.arbiterOutage");
 
     @Test
-    void whicheverMethodThrowsEverythingHoldsAndRunsInTheEnd() {
+    void invariantsHoldAndChildrenRunWhicheverStrategyMethodThrows() {
         Set<String> thrown = new ConcurrentSkipListSet<>();
         Seeds.play(SEEDS, (seed) -> play(seed, thrown));
         Set<String> methods = new TreeSet<>();
@@ -47,7 +45,7 @@ class MoodyStrategiesTest {
                 .forEach((method) -> methods.add(contract.getSimpleName() + "." + method.getName()));
         }
         methods.removeAll(ASKED_ELSEWHERE);
-        // some are asked in few lives; these fixed seeds are known to reach them
+        // Some methods are rarely called. These fixed seeds are known to reach them.
         for (long seed = SEEDS; seed < MOST_SEEDS && !thrown.equals(methods); seed++) {
             play(seed, thrown);
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Somebody wants children to stay where they run for a while. */
+/** Tests pausing and resuming migrations. */
 class MovePauseTest {
 
     private static final Duration SOON = Duration.ofSeconds(4);
@@ -25,7 +25,7 @@ class MovePauseTest {
 
     private final Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());
 
-    /** Two members that run all children, and may not move them. */
+    /** Start two members that run all children, then pause migrations. */
     private List<SimNode> paused(RedundancyStrategy redundancy) {
         this.simulation.setup().replicateBy(redundancy);
         this.simulation.setup().calmChildren();
@@ -47,7 +47,7 @@ class MovePauseTest {
     }
 
     @Test
-    void childrenStayUntilTheyMayMoveAlsoOnMembersThatComeLater() {
+    void pauseAlsoAppliesToMembersThatJoinLater() {
         List<SimNode> members = paused(new Singularity());
         SimNode second = members.getLast();
         Map<ChildKey, Long> before = second.running();
@@ -56,7 +56,8 @@ class MovePauseTest {
         assertThat(second.running()).isEqualTo(before).isNotEmpty();
         assertThat(third.running()).isEmpty();
 
-        // whoever is lost loses neither its children nor the wish
+        // When the member that requested the pause crashes, its children are taken over
+        // and the pause remains.
         this.simulation.crash(members.getFirst());
         this.simulation.run(Duration.ofSeconds(20));
         Map<ChildKey, Long> taken = third.running();
@@ -71,9 +72,12 @@ class MovePauseTest {
         this.simulation.settling().settle(true);
     }
 
-    /** Whoever stands by takes over, though the strategy would name others by now. */
+    /**
+     * The existing standby is promoted, although the distribution strategy would now
+     * select other members.
+     */
     @Test
-    void aWarmStandbyIsNotForgottenForMembersThatCameMeanwhile() {
+    void existingStandbyIsPromotedDespiteMembersThatJoinedDuringThePause() {
         List<SimNode> members = paused(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         SimNode first = members.getFirst();

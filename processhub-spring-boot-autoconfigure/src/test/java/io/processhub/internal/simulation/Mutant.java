@@ -5,65 +5,71 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mistakes in the protocol of leases and votes, made by changing what methods answer, to
- * see that the simulation finds them.
+ * Bugs in the lease and voting protocol, injected by changing method return values in
+ * bytecode, to verify that the simulation detects them.
  */
 enum Mutant {
 
-    /** A voter gives a child away without waiting for the end of its holder's lease. */
+    /** A voter grants a child to another member before the holder's lease has expired. */
     NO_WAIT("GrantTable", Change.NO, "millisLeft"),
 
-    /** A restarted voter does not wait for the leases its predecessor has confirmed. */
+    /**
+     * A restarted voter does not wait for the leases that its predecessor confirmed to
+     * expire.
+     */
     NO_EMBARGO(Story.VOTERS_BACK_DURING_LEASE, "PaxosVoting", Change.YES, "isOver"),
 
-    /** A restarted voter does not read what the others have granted. */
+    /** A restarted voter does not read the other voters' grants. */
     NO_READING(Story.VOTER_BACK_WITHOUT_MEMORY, "GrantReading", Change.YES, "hasReadEnough"),
 
-    /** A voter that has forgotten does not tell others what it will not vote for. */
+    /**
+     * A voter that lost its state does not report the epoch up to which it rejects
+     * grants.
+     */
     FLOOR_UNTOLD(Story.VOTERS_BACK_ONE_AFTER_THE_OTHER, "GrantTable", Change.NO, "floor"),
 
-    /** A member takes its own vote for granted. */
+    /** A member counts its own vote without checking for rejections. */
     OWN_VOTE_UNCHECKED(Story.HOLDER_HEARD_BY_ONE, "SimNetwork", Change.YES, "isUnchecked"),
 
-    /** A child looks at its lease when it is started, and never again. */
+    /** A child checks the lease only when it starts. */
     LEASE_UNCHECKED(Story.HOLDER_FROZEN, "SimNode", Change.YES, "isBefore"),
 
     /** Voters grant an epoch that is not greater than the last one. */
     OLDER_EPOCH(Story.STALE_HOLDER_BACK, "GrantEntry", Change.YES, "allows"),
 
-    /** A lease counts from late answers, not from when they were asked for. */
+    /**
+     * A lease is measured from the arrival of late responses instead of from the request.
+     */
     LATE_ANSWERS("Lease", Change.MORE, "isLate", "endOf"),
 
-    /** A child is started before a round of the lease has named it. */
+    /** A child starts before a lease round has covered it. */
     COVERED_TOO_SOON(Story.GRANT_ON_ITS_WAY, "Lease", Change.YES, "covers"),
 
     /** One vote less than a quorum is enough. */
     OFF_BY_ONE("VoterSet", Change.MORE, "count"),
 
-    /** A restarted voter makes do with those that happen to be here. */
+    /** A restarted voter reads grants only from the voters that are reachable. */
     THOSE_HERE_DO(Story.VOTER_BACK_AMONG_THE_OUTDATED, "GrantReading", Change.YES, "isRestHarmless"),
 
-    /**
-     * A restarted voter agrees to whatever it is asked, as if it had promised nothing.
-     */
+    /** A restarted voter accepts any proposal, as if it had made no promises. */
     PROMISES_FORGOTTEN(Story.VOTER_FORGETS_ELECTORATE, "PaxosVoting", Change.YES, "remembers"),
 
-    /** Epochs begin again where those who knew of the last ones were lost. */
+    /** Epochs are reused after the members that knew the latest ones are lost. */
     EPOCH_REUSED(Story.WINNERS_LOST, "CoordinatorParts", Change.NO, "highestEpoch"),
 
-    /** Those who stay when a voter is let go do not read what each other has granted. */
+    /** After a voter is removed, the remaining voters do not read each other's grants. */
     LAST_WORDS_UNREAD(Story.GRANT_KNOWN_TO_ONE, "VoterSet", Change.YES, "keepsAll"),
 
-    /** They read from one voter less than they should. */
+    /** Grants are read from one voter too few. */
     TOO_FEW_READ(Story.GRANT_KNOWN_TO_NOBODY, "GrantReading", Change.MORE, "count"),
 
-    /** A replica that stands by becomes active without a grant. */
+    /** A standby becomes active without a grant. */
     UNFENCED(Life.FIGHT_FOR_ROLES, "Roles", Change.NO, "isFenced"),
 
-    /** An arbiter replaces whatever it has ruled, also what it was not asked about. */
+    /** The arbiter replaces its record without checking the expected record number. */
     RULED_BLINDLY(Life.BEFORE_ARBITER, "SimArbiter", Change.YES, "isCurrent"),
 
-    /** A voter goes on although the arbiter has not heard of it for long. */
+    /** A voter continues after it has been unable to reach the arbiter for too long. */
     OUTAGE_IGNORED(Story.ARBITER_HEARD_BY_OTHERS, "ArbiterVoting", Change.YES, "isSafe"),
 
     /** A voter announces the short timeout and keeps voting beyond it. */
@@ -72,47 +78,55 @@ enum Mutant {
     /** An evicted member replaces the voters before its own clock allows it. */
     RULING_EXPIRES_EARLY(Story.ARBITER_CLOCK_STEPS_FORWARD, "IdleRulingDetector", Change.YES, "isExpired"),
 
-    /** A member that takes all places begins with the epochs that it happens to know. */
+    /**
+     * A member that replaces all voters continues from the highest epoch that it happens
+     * to know.
+     */
     RULING_WITHOUT_FLOOR(Story.WINNERS_LOST_BEFORE_ARBITER, "Arbitration", Change.NO, "floor"),
 
-    /** Voters that do not answer are taken for dead, wherever they go on. */
+    /**
+     * Unresponsive voters are considered dead, although they may be running elsewhere.
+     */
     SILENT_TAKEN_FOR_DEAD(Life.BEFORE_ARBITER, "Arbitration", Change.YES, "hasDeadVoter"),
 
-    /** A lease that all voters confirm counts from late answers. */
+    /** Like {@link #LATE_ANSWERS}, with a database arbiter. */
     LATE_BEFORE_ARBITER(Life.BEFORE_ARBITER, "Lease", Change.MORE, "isLate", "endOf"),
 
-    /** Who has forgotten waits for all voters, also for one that is gone for good. */
+    /** A restarted voter waits for all voters, including one that is permanently down. */
     REST_FEARED(Life.CRASH_OF_THREE, "GrantReading", Change.NO, "isRestHarmless");
 
-    /** Where a mistake shows that takes no story. */
+    /**
+     * The kind of simulation run that exposes a mutant that needs no scripted scenario.
+     */
     enum Life {
 
-        /** Members fight for two children. */
+        /** Members compete for two children. */
         FIGHT,
 
-        /** The same, and each child has a replica that stands by. */
+        /** Members compete for two children that each have a standby. */
         FIGHT_FOR_ROLES,
 
-        /**
-         * They fight, and a database that is slow or away now and then says who votes.
-         */
+        /** Members compete for two children with an unreliable database arbiter. */
         BEFORE_ARBITER,
 
-        /** Three members of five crash, and two of them come back. */
+        /** Three of five members crash and restart. */
         CRASH_OF_THREE
 
     }
 
-    /** What is wrong with a method. */
+    /** How a method's return value is changed. */
     enum Change {
 
-        /** It answers 0, or false. */
+        /** Return 0 or {@code false}. */
         NO,
 
-        /** It answers 1, or true. */
+        /** Return 1 or {@code true}. */
         YES,
 
-        /** It answers one more than it should, a time 3 s later, or false. */
+        /**
+         * Return a number that is too high by one, an instant that is 3 s too late, or
+         * {@code false}.
+         */
         MORE
 
     }
@@ -147,17 +161,20 @@ enum Mutant {
         this.methods = Set.of(methods);
     }
 
-    /** What happens where this mistake matters; null if any life shows it. */
+    /**
+     * Return the scenario that exposes this mutant, or {@code null} if random runs expose
+     * it.
+     */
     @Nullable Story story() {
         return this.story;
     }
 
-    /** What shows it if there is no story. */
+    /** Return the kind of run to use if there is no scenario. */
     Life life() {
         return this.life;
     }
 
-    /** Simple name of the class that is changed. */
+    /** Return the simple name of the mutated class. */
     String type() {
         return this.type;
     }

@@ -13,7 +13,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Loads the classes of the hub anew, one of them changed. */
+/** Reloads the project's classes with one {@link Mutant} applied. */
 final class MutantLoader extends OwnLoader {
 
     private static final ClassDesc INSTANT = ClassDesc.of(Instant.class.getName());
@@ -26,7 +26,7 @@ final class MutantLoader extends OwnLoader {
         this.mutant = mutant;
     }
 
-    /** How many methods were changed so far. */
+    /** Return the number of methods mutated so far. */
     int changed() {
         return this.changed;
     }
@@ -86,7 +86,7 @@ final class MutantLoader extends OwnLoader {
         body.return_(kind);
     }
 
-    /** Plays a life with the changed class. */
+    /** Run one seed with the mutated class. */
     void run(long seed) throws ReflectiveOperationException {
         if (this.mutant.story() != null) {
             var play = method(Story.class, "play", String.class, long.class);
@@ -99,7 +99,7 @@ final class MutantLoader extends OwnLoader {
             case BEFORE_ARBITER -> {
                 Object arbiter = loadClass(OURS + "partition.DatabaseArbiter").getConstructor(Duration.class)
                     .newInstance(Duration.ofSeconds(15));
-                method(Chaos.class, "fightBeforeArbiter", long.class, loadClass(OURS + "PartitionToleranceStrategy"))
+                method(Chaos.class, "fightWithArbiter", long.class, loadClass(OURS + "PartitionToleranceStrategy"))
                     .invoke(null, seed, arbiter);
             }
             case CRASH_OF_THREE -> method(Churn.class, "crashOfThree", long.class).invoke(null, seed);

@@ -13,12 +13,14 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A hub that runs on some nodes of a cluster only. */
+/** Tests a hub that runs on only some nodes of a cluster. */
 class NodesWithoutHubTest {
 
     private static final List<ChildKey> KEYS = IntStream.range(0, 30).mapToObj((i) -> ChildKey.of("k" + i)).toList();
 
-    /** Less than a silent node would be asked who it is. */
+    /**
+     * Shorter than the time for which members wait for a silent node to identify itself.
+     */
     private static final Duration SOON = Duration.ofSeconds(4);
 
     private static Simulation simulation(long seed, PartitionToleranceStrategy tolerance) {
@@ -33,7 +35,7 @@ class NodesWithoutHubTest {
     }
 
     @Test
-    void theQuorumDoesNotWaitForThem() {
+    void quorumDoesNotWaitForNodesWithoutAHub() {
         Seeds.play(5, (seed) -> {
             Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
             simulation.joinWithoutHub();
@@ -47,7 +49,7 @@ class NodesWithoutHubTest {
     }
 
     @Test
-    void oneThatGoesSoonIsNotTakenForALostMember() {
+    void shortLivedNodeWithoutAHubIsNotCountedAsALostMember() {
         Seeds.play(5, (seed) -> {
             Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
             SimNode other = simulation.joinWithoutHub();
@@ -60,7 +62,7 @@ class NodesWithoutHubTest {
     }
 
     @Test
-    void whatTheyKeepOfTheMapIsFoundByWhoeverStartsTheHubAgain() {
+    void restartedHubRecoversRecordsStoredOnNodesWithoutAHub() {
         Seeds.play(5, (seed) -> {
             Simulation simulation = simulation(seed, new Divergence());
             SimNode first = simulation.join();

@@ -5,7 +5,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 
-/** Loads the classes of the hub anew, and may change them. */
+/**
+ * Loads its own copy of the project's classes, and lets subclasses transform their
+ * bytecode.
+ */
 public abstract class OwnLoader extends ClassLoader {
 
     static final String OURS = "io.processhub.";
@@ -14,7 +17,7 @@ public abstract class OwnLoader extends ClassLoader {
         super(OwnLoader.class.getClassLoader());
     }
 
-    /** Code of a class as it is to be. */
+    /** Return the bytecode to define for the given class. */
     protected abstract byte[] change(String name, byte[] bytes);
 
     @Override
@@ -29,7 +32,7 @@ public abstract class OwnLoader extends ClassLoader {
         }
     }
 
-    /** Code of a class as it is. */
+    /** Read the original bytecode of a class. */
     protected byte[] read(String name) throws ClassNotFoundException {
         try (InputStream in = OwnLoader.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
             if (in == null) {
@@ -42,7 +45,7 @@ public abstract class OwnLoader extends ClassLoader {
         }
     }
 
-    /** A method of a class as it was loaded here. */
+    /** Look up a method on this loader's copy of the given class. */
     Method method(Class<?> type, String name, Class<?>... parameters) throws ReflectiveOperationException {
         Method method = loadClass(type.getName()).getDeclaredMethod(name, parameters);
         method.setAccessible(true);

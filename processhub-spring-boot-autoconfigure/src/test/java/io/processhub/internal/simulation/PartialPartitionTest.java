@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Five members, of which some do not hear each other, though the eldest hears all. */
+/**
+ * Tests five members of which some cannot reach each other, although the oldest reaches
+ * all.
+ */
 class PartialPartitionTest {
 
     private static final int SEEDS = 2;
@@ -23,11 +26,11 @@ class PartialPartitionTest {
     }
 
     /**
-     * Alone with the eldest it has no quorum; the cluster counts it in all the same, so
-     * that nobody would take its child over.
+     * A member that reaches only the oldest has no quorum. It remains a cluster member,
+     * however, so its child would not normally be taken over.
      */
     @Test
-    void whatAMemberRanThatOnlyTheEldestHearsRunsElsewhereUntilTheNetworkIsWhole() {
+    void childOfAMemberThatReachesOnlyTheOldestRunsElsewhereUntilTheNetworkHeals() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = five(seed);
             SimNode secluded = stage.simulation().alive().getLast();
@@ -43,7 +46,7 @@ class PartialPartitionTest {
     }
 
     @Test
-    void betweenTwoHalvesThatTheEldestJoinsNothingChanges() {
+    void childrenAreUnaffectedWhenOnlyTheOldestConnectsTwoHalves() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = five(seed);
             List<SimNode> nodes = stage.simulation().alive();
@@ -56,7 +59,7 @@ class PartialPartitionTest {
                 }
             }
             stage.pass(40_000);
-            assertThat(nodes.stream().mapToLong(SimNode::changes).sum()).as("starts and ends, seed %d", seed)
+            assertThat(nodes.stream().mapToLong(SimNode::changes).sum()).as("child starts and claim changes, seed %d", seed)
                 .isEqualTo(changes);
             assertThat(nodes).as("active, seed %d", seed).allSatisfy((node) -> assertThat(node.active()).isNotEmpty());
         });

@@ -18,46 +18,47 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Lives of a cluster under quorum strategies. */
+/** Simulates clusters under the quorum strategies. */
 class QuorumSimulationTest {
 
     private static final int SEEDS = 8;
 
-    /** Within so many seeds each mistake is found, though most need a few only. */
+    /** Every mutant is detected within this many seeds, and most within a few. */
     private static final long MOST_SEEDS = 1000;
 
     /**
-     * The search begins with the seed that found a mistake before. That only saves time.
+     * Seeds that detected each mutant previously. The search starts there only to save
+     * time.
      */
     private static final Map<Mutant, Integer> FOUND_BY = Map.of(Mutant.NO_WAIT, 35, Mutant.LATE_ANSWERS, 142,
             Mutant.UNFENCED, 26, Mutant.RULED_BLINDLY, 9, Mutant.SILENT_TAKEN_FOR_DEAD, 331, Mutant.LATE_BEFORE_ARBITER,
             20);
 
-    private static void play(int seeds, LongUnaryOperator life) {
-        assertThat(Seeds.sum(seeds, life)).as("calls that were answered").isPositive();
+    private static void play(int seeds, LongUnaryOperator run) {
+        assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void noTwoAreEverActiveEpochsGrowAndNothingIsLost(PartitionToleranceStrategy tolerance) {
+    void childrenAreNeverActiveTwiceOrLostAndEpochsIncrease(PartitionToleranceStrategy tolerance) {
         play(SEEDS, (seed) -> Chaos.runForSafety(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void membersFightForChildren(PartitionToleranceStrategy tolerance) {
+    void invariantsHoldWhileMembersCompeteForChildren(PartitionToleranceStrategy tolerance) {
         play(SEEDS / 2, (seed) -> Chaos.fight(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void membersComeBackAtOtherAddresses(PartitionToleranceStrategy tolerance) {
+    void invariantsHoldWhenMembersRestartAtNewAddresses(PartitionToleranceStrategy tolerance) {
         play(SEEDS / 5, (seed) -> Chaos.comingBackElsewhere(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void membersAreHeardByTheEldestOnly(PartitionToleranceStrategy tolerance) {
+    void invariantsHoldWhenMembersReachOnlyTheOldest(PartitionToleranceStrategy tolerance) {
         play(SEEDS / 5, (seed) -> Chaos.secluding(seed, tolerance));
     }
 
@@ -83,8 +84,8 @@ class QuorumSimulationTest {
     }
 
     @ParameterizedTest
-    @MethodSource("mistakesInLives")
-    void aMistakeInTheProtocolIsFound(Mutant mutant) throws ReflectiveOperationException {
+    @MethodSource("mutantsForRandomRuns")
+    void simulationDetectsMutant(Mutant mutant) throws ReflectiveOperationException {
         MutantLoader loader = new MutantLoader(mutant);
         long found = FOUND_BY.getOrDefault(mutant, 0);
         long end = found + MOST_SEEDS;
@@ -96,8 +97,11 @@ class QuorumSimulationTest {
         assertThat(found).as("seed that finds %s", mutant).isLessThan(end);
     }
 
-    /** All but those that take a {@link Story}, see {@link VotingStoriesTest}. */
-    static Stream<Mutant> mistakesInLives() {
+    /**
+     * Return the mutants that need no {@link Story}. {@link VotingStoriesTest} covers the
+     * rest.
+     */
+    static Stream<Mutant> mutantsForRandomRuns() {
         return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.story() == null);
     }
 

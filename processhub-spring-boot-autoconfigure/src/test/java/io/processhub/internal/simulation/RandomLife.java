@@ -10,8 +10,8 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.CoordinatorInput;
 
 /**
- * The courses that a life can take: who joins, which {@link Mishaps} follow each other,
- * and how it ends.
+ * The shapes of a randomized simulation run: which members join, which {@link Mishaps}
+ * are injected, and how the run ends.
  */
 final class RandomLife {
 
@@ -49,22 +49,24 @@ final class RandomLife {
         return this.random;
     }
 
-    /** Operators cordon, weigh and rebalance, too. */
+    /**
+     * Add operator actions: cordoning, weight changes, migration pauses and rebalancing.
+     */
     void withOperators() {
         this.operates = true;
     }
 
-    /** Members are secluded, too. */
+    /** Add partial partitions. */
     void withSeclusions() {
         this.secludes = true;
     }
 
-    /** Many children are stopped, too. */
+    /** Add frequent stops. */
     void withStops() {
         this.stops = true;
     }
 
-    /** Children are given other arguments, too. */
+    /** Add updates of the children's arguments. */
     void withChanges() {
         this.changes = true;
     }
@@ -101,8 +103,8 @@ final class RandomLife {
     }
 
     /**
-     * Whoever ends a pause has to have heard of it, also from a member that was frozen or
-     * cut off.
+     * Resume migrations after a delay, because the resuming member must first learn of
+     * any pause requested on a paused or partitioned member.
      */
     private void resumeMoves() {
         this.simulation.run(Duration.ofSeconds(15));
@@ -190,7 +192,7 @@ final class RandomLife {
             this.simulation.network().loseAnswers(0);
             List<ChildKey> stopped = keys.stream().filter(this.simulation.sides()::isStopped).toList();
             SimNode node = this.mishaps.any(this.simulation.alive());
-            this.simulation.note("start anew at " + node.name() + " " + stopped);
+            this.simulation.note("start again at " + node.name() + " " + stopped);
             this.simulation.client().startAnew(node, stopped.stream().map(Simulation::spec).toList());
         }
         this.simulation.settling().settle(false);
@@ -234,7 +236,7 @@ final class RandomLife {
             this.simulation.join();
         }
         this.mishaps.pass();
-        // a goodbye that is lost looks like a crash: nobody can promise anything then
+        // A lost goodbye looks like a crash, after which the quorum is not guaranteed.
         this.simulation.network().reliable();
         while (this.simulation.alive().stream().filter(SimNode::isStaying).count() > 1) {
             this.mishaps.leave(this.mishaps.any(this.simulation.alive().stream().filter(SimNode::isStaying).toList()));

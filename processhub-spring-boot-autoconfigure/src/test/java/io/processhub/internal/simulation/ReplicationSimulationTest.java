@@ -32,26 +32,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
- * Lives of a cluster whose children have replicas: never more than they may have, never
- * two active ones where one does the work, and in the end as many as there should be, on
- * their owners, one of them active.
+ * Simulates replicated children. A child must never have too many replicas, nor two
+ * active ones in the active-passive model. Eventually all its replicas must run on their
+ * owners.
  */
 class ReplicationSimulationTest {
 
     private static final int SEEDS = 2;
 
-    private static void play(int seeds, LongUnaryOperator life) {
-        assertThat(Seeds.sum(seeds, life)).as("calls that were answered").isPositive();
+    private static void play(int seeds, LongUnaryOperator run) {
+        assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
     }
 
     @ParameterizedTest
     @MethodSource
-    void asManyReplicasRunAsThereShouldBeAndOneIsActive(PartitionToleranceStrategy tolerance,
+    void configuredNumberOfReplicasRunsWithTheExpectedRoles(PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
         play(SEEDS, (seed) -> Chaos.replicating(seed, null, tolerance, strategy));
     }
 
-    static Stream<Arguments> asManyReplicasRunAsThereShouldBeAndOneIsActive() {
+    static Stream<Arguments> configuredNumberOfReplicasRunsWithTheExpectedRoles() {
         return tolerances().flatMap((tolerance) -> Stream.of(Model.values())
             .flatMap((model) -> Stream.of(new Factor(2), new Factor(3), Factor.CLUSTER_SIZE)
                 .map((factor) -> arguments(tolerance, new Replication(factor, model, Signal.NONE)))));
@@ -59,7 +59,7 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void childrenThatCannotRunWhereTheyBelongAreTriedElsewhereAndNeverTwice(PartitionToleranceStrategy tolerance) {
+    void childrenThatFailOnTheirOwnerAreRelocatedAndNeverRunTwice(PartitionToleranceStrategy tolerance) {
         play(4 * SEEDS, (seed) -> Chaos.relocating(seed, tolerance, (seed % 2 == 0) ? new Singularity()
                 : new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE)));
     }
@@ -70,15 +70,18 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void whoBecomesActiveGoesOnFromTheNewestStateThatWasKept(PartitionToleranceStrategy tolerance) {
+    void promotedReplicaContinuesFromTheLatestCheckpoint(PartitionToleranceStrategy tolerance) {
         long promotions = Seeds.sum(2 * SEEDS, (seed) -> Chaos.promotions(seed, tolerance));
-        assertThat(promotions).as("replicas that went on from what another one had kept").isPositive();
+        assertThat(promotions).as("promotions that continued from a checkpoint").isPositive();
     }
 
-    /** One of them leaves in order, and hands its states over; the other one crashes. */
+    /**
+     * One member leaves gracefully and hands over its children's state. Another one
+     * crashes.
+     */
     @ParameterizedTest
     @MethodSource("tolerances")
-    void theActiveRoleStaysWhereItIsWhenMembersComeBack(PartitionToleranceStrategy tolerance) {
+    void activeRoleDoesNotMoveWhenMembersRejoin(PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
         simulation.network().calm();
         simulation.setup().moveBy(new HotSwap(true));
@@ -117,7 +120,7 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @MethodSource("quorums")
-    void membersFightForTheActiveRole(PartitionToleranceStrategy tolerance) {
+    void invariantsHoldWhileMembersCompeteForTheActiveRole(PartitionToleranceStrategy tolerance) {
         play(2 * SEEDS, (seed) -> Chaos.fightForRoles(seed, tolerance));
     }
 

@@ -7,7 +7,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Simulated time: events happen one after the other, and time jumps from one to the next.
+ * A discrete-event scheduler: events run sequentially, and simulated time jumps from one
+ * to the next.
  */
 final class Scheduler {
 
@@ -17,8 +18,8 @@ final class Scheduler {
     private final Random random;
 
     /**
-     * More events than happen at a stretch; a member that answers each event with another
-     * one never comes to rest.
+     * The maximum number of events in one {@link #run} call. It detects a member that
+     * responds to every event with another one.
      */
     private static final long MOST_EVENTS = 400_000;
 
@@ -47,7 +48,10 @@ final class Scheduler {
         return this.random.nextDouble() < probability;
     }
 
-    /** From {@code least} to just below {@code most} milliseconds. */
+    /**
+     * Return a random duration between {@code least} (inclusive) and {@code most}
+     * (exclusive) milliseconds.
+     */
     Duration millis(int least, int most) {
         return Duration.ofNanos(this.random.nextLong(least * 1_000_000L, most * 1_000_000L));
     }
@@ -64,14 +68,14 @@ final class Scheduler {
         return this.played;
     }
 
-    /** Runs what is due until then, with a check after each event. */
+    /** Run the events that are due within the duration, and the check after each one. */
     void run(Duration duration, Runnable check) {
         Instant end = this.now.plus(duration);
         long most = this.played + MOST_EVENTS;
         while (!this.events.isEmpty() && !this.events.element().at().isAfter(end)) {
             Event event = this.events.remove();
             if (++this.played > most) {
-                throw new AssertionError("the cluster never comes to rest");
+                throw new AssertionError("the cluster never becomes idle");
             }
             this.now = event.at();
             event.action().run();

@@ -5,7 +5,10 @@ import java.util.Map;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 
-/** What a member hears that never says no to itself. */
+/**
+ * Removes the rejections from a member's responses to itself, for {@link
+ * Mutant#OWN_VOTE_UNCHECKED}.
+ */
 final class SelfConfidence {
 
     private SelfConfidence() {

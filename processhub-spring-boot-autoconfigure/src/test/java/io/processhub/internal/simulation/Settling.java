@@ -11,8 +11,8 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.restart.QuarantineMark;
 
 /**
- * The end of a life: faults cease, and the cluster has time to get in order before the
- * {@link Audit}.
+ * The final phase of a simulation run: faults stop, and the cluster gets time to converge
+ * before the {@link Audit}.
  */
 final class Settling {
 
@@ -20,13 +20,19 @@ final class Settling {
 
     private static final Duration LOOK = Duration.ofSeconds(5);
 
-    /** What is as it should be stays so: only a long run makes sure for longer. */
+    /**
+     * The minimum time to wait. Only long test runs verify for a full minute that a
+     * converged cluster stays converged.
+     */
     private static final Duration LEAST_QUIET = Duration.ofSeconds(LongRun.size(5, 60));
 
-    /** Seconds within which members that can have a quorum have one. */
+    /** The number of seconds within which members must regain a quorum if they can. */
     private static final int MOST_ROUNDS = 60;
 
-    /** Then not even a message is late, so that nobody happens to lose a lease. */
+    /**
+     * The final period without message delays, so that no member loses its lease just
+     * before the audit.
+     */
     private static final Duration CALM = Duration.ofSeconds(10);
 
     private final Simulation simulation;
@@ -46,12 +52,18 @@ final class Settling {
         this.audit = new Audit(simulation, setup);
     }
 
-    /** A child goes where it stays until members come or go. */
+    /**
+     * Record that a child was moved manually, which pins it to its member until the
+     * membership changes.
+     */
     void guest() {
         this.moved = true;
     }
 
-    /** Somebody has mended what made children fail. */
+    /**
+     * Stop injecting start failures and restart the parked children, as an operator
+     * would.
+     */
     private void restartParked() {
         this.setup.mendStarts();
         this.simulation.run(QUIET);
@@ -66,9 +78,9 @@ final class Settling {
     }
 
     /**
-     * Whoever is in charge gives the cluster enough members. They have a quorum then,
-     * unless too many voters were lost; only in that case, or by chance, someone has to
-     * say how many members there are.
+     * Add members until there are enough for a quorum. They must then regain it unless
+     * too many voters were lost. In that case, and occasionally at random, reset the
+     * cluster size.
      */
     private void regainQuorum() {
         while (this.simulation.alive().stream().filter(SimNode::isStaying).count() < this.setup.leastMembers()) {
@@ -81,7 +93,7 @@ final class Settling {
         if (!isHeldByAll()
                 && (this.setup.isArbitrated() || this.simulation.electorates().canGoOn(this.simulation.alive())
                         || this.simulation.electorates().canBeginAnew(this.simulation.alive()))) {
-            throw new AssertionError("no quorum on " + withoutQuorum() + " though most voters are here: "
+            throw new AssertionError("no quorum on " + withoutQuorum() + " although a majority of the voters is alive: "
                     + this.simulation.electorates());
         }
         if (!isHeldByAll() || this.scheduler.chance(0.2)) {
@@ -111,22 +123,25 @@ final class Settling {
     }
 
     /**
-     * Lets time pass without faults, then compares everything with everything.
-     * @param resized whether someone may say how many members there are: too many may
-     * have been lost
+     * Run without faults, then audit the cluster.
+     * @param resized whether the cluster size may be reset, in case too many voters were
+     * lost
      */
     void settle(boolean resized) {
         settle(resized, () -> {
         });
     }
 
-    /** The same, with something that an operator does when all are together again. */
+    /**
+     * Like {@link #settle(boolean)}, with an operator action that runs after the
+     * partition has healed.
+     */
     void settle(boolean resized, Runnable whenWhole) {
         this.simulation.network().lossy(false);
         this.simulation.arbiter().calm();
         Moods moods = this.setup.moods();
         if (moods != null) {
-            // those that asked for time are asked again
+            // Keep the strategy faults active while deferred moves are retried.
             this.simulation.run(Duration.ofSeconds(25));
             moods.end();
         }
@@ -160,8 +175,8 @@ final class Settling {
     }
 
     /**
-     * Random crashes sometimes hit the members of one child several times in a row. An
-     * operator releases that child. Return whether there was one.
+     * Release quarantined children as an operator would, because random crashes can hit
+     * the members of one child several times in a row. Return whether there were any.
      */
     private boolean releaseQuarantined() {
         boolean found = false;
@@ -188,8 +203,8 @@ final class Settling {
     }
 
     /**
-     * Lets time pass without faults, then compares everything with everything. Nobody
-     * helps: those who are here must have a quorum by themselves.
+     * Run without faults, then audit the cluster. The members must regain their quorum
+     * without a cluster size reset.
      */
     void settleAlone() {
         this.simulation.arbiter().calm();
@@ -198,12 +213,12 @@ final class Settling {
             this.simulation.run(QUIET);
         }
         if (this.setup.isArbitrated()) {
-            // one late message can keep all of them from a quorum
+            // With an arbiter, one late message can cost all members their quorum.
             this.simulation.network().calm();
             this.simulation.run(CALM);
         }
         if (!isHeldByAll()) {
-            throw new AssertionError("no quorum for good on " + withoutQuorum() + this.simulation.electorates());
+            throw new AssertionError("quorum was never regained on " + withoutQuorum() + this.simulation.electorates());
         }
         this.simulation.network().calm();
         this.simulation.run(CALM);

@@ -22,8 +22,8 @@ import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members that join from now on go by: strategies, leases, clocks and their
- * application.
+ * The configuration of a simulation: strategies, leases, clocks and application version.
+ * Changes to member settings apply only to members that join afterwards.
  */
 final class Setup {
 
@@ -76,22 +76,25 @@ final class Setup {
         return this.redundancy;
     }
 
-    /** Null if strategies never throw. */
+    /** Return the strategy fault injector, or {@code null} if strategies never throw. */
     @Nullable Moods moods() {
         return this.moods;
     }
 
-    /** Members go by different settings from now on, some by these and some by those. */
+    /** Give members one of two different ring sizes, depending on their name. */
     void differ() {
         this.differing = true;
     }
 
-    /** Virtual nodes of a member's own ring. */
+    /** Return the number of virtual nodes that a member is configured with. */
     int ring(String name) {
         return (this.differing && name.hashCode() % 2 == 0) ? 16 : 32;
     }
 
-    /** What a member tells the others, so that all go by the ring of the eldest. */
+    /**
+     * Return the settings that a member publishes, so that all members use the oldest
+     * member's ring.
+     */
     private SharedSettings shared(String name) {
         return (!this.differing || this.bug == Bug.SETTINGS_UNTOLD) ? SharedSettings.NONE
                 : new SharedSettings(Map.of("ring", String.valueOf(ring(name))),
@@ -114,12 +117,12 @@ final class Setup {
         return (this.moods == null) ? strategy : this.moods.moody(contract, strategy);
     }
 
-    /** Strategies of members that join from now on throw now and then. */
+    /** Make the strategies of new members throw at random. */
     void spoil(Set<String> thrown) {
         this.moods = new Moods(this.scheduler, thrown);
     }
 
-    /** Members that join from now on have this version of the application. */
+    /** Set the application version and child types of new members. */
     void deploy(String version, String... types) {
         this.application = new Member.Application("sim", version, Set.of(types), Set.of(), "",
                 this.scheduler.now().toEpochMilli());
@@ -129,29 +132,25 @@ final class Setup {
         return this.application;
     }
 
-    /** How children of members that join from now on move. */
     void moveBy(MigrationStrategy strategy) {
         this.migration = strategy;
     }
 
-    /** Leases of members that join from now on. */
     void leaseBy(LeaseSettings settings) {
         this.lease = settings;
     }
 
-    /** When members that join from now on forget what was stopped. */
     void forgetAfter(Duration retention) {
         this.tombstoneRetention = retention;
     }
 
-    /** How news spread among members that join from now on. */
     void spreadBy(SynchronizationStrategy strategy) {
         this.synchronization = strategy;
     }
 
     /**
-     * Many children cannot be started, and are tried by another member then, as are those
-     * that fail twice within a short time.
+     * Make 30% of the starts fail. Those children, and children that fail twice in quick
+     * succession, are relocated to another member.
      */
     void failStarts() {
         this.failingStarts = 0.3;
@@ -172,27 +171,29 @@ final class Setup {
     }
 
     /**
-     * From now on children stop at once, and move when they are asked to: for stories
-     * that count on how long that takes.
+     * Make children stop promptly and accept every move, for scenarios that depend on
+     * timing.
      */
     void calmChildren() {
         this.calmChildren = true;
     }
 
-    /** Whether a child is slow to stop or spoils its move, which it does so often. */
+    /**
+     * Decide with the given probability that a child is slow to stop or fails its move.
+     */
     boolean isChildDifficult(double chance) {
         return !this.calmChildren && this.scheduler.chance(chance);
     }
 
     /**
-     * How often a child asks for time before it moves: often where it is to be seen what
-     * strategies are asked then.
+     * Return the probability that a child defers a move. It is higher with faulty
+     * strategies, to exercise the strategy methods that handle deferrals.
      */
     double chanceOfDeferral() {
         return (this.moods == null) ? 0.1 : 0.4;
     }
 
-    /** From now on the map answers so long after it has carried out a call. */
+    /** Set the delay between the execution of a map call and its response. */
     void delayMapAnswers(Duration delay) {
         this.mapDelay = delay;
     }
@@ -201,7 +202,6 @@ final class Setup {
         return this.mapDelay;
     }
 
-    /** How many replicas children have, and what they are. */
     void replicateBy(RedundancyStrategy strategy) {
         this.redundancy = strategy;
     }
@@ -210,7 +210,10 @@ final class Setup {
         return this.redundancy.hasOneActive();
     }
 
-    /** Epochs of what everyone has forgotten rest on clocks that are this good. */
+    /**
+     * Set the maximum clock offset. Epochs are derived from the clock once all members
+     * have lost a child's record.
+     */
     void setClocks(Duration mostOff) {
         this.clocksOff = mostOff;
     }
@@ -223,18 +226,21 @@ final class Setup {
         return this.tolerance.quorum(1) > 0;
     }
 
-    /** Whether a database says who votes, so that nobody else ever has to. */
+    /**
+     * Return whether a database arbiter determines the voters, so that no cluster size
+     * reset is ever needed.
+     */
     boolean isArbitrated() {
         return this.tolerance.arbiterOutage().isPresent();
     }
 
-    /** As many make a quorum whenever that is fixed. */
+    /** Return the minimum number of members that can form a quorum. */
     int leastMembers() {
         return this.tolerance.quorum(1);
     }
 
     /**
-     * Members say with their first word that they take no children yet, as real ones do.
+     * Make members join cordoned, as real members do until their application has started.
      */
     void awaitApplications() {
         this.awaitsApplications = true;

@@ -6,8 +6,8 @@ import java.util.List;
 import io.processhub.internal.protocol.CoordinatorInput;
 
 /**
- * One side of the network, mostly the only one: nodes that reach each other, and the map
- * they share.
+ * One side of a network partition, or the whole cluster: a group of connected nodes and
+ * the map that they share.
  */
 final class Side {
 
@@ -16,8 +16,8 @@ final class Side {
     private final SimMap map;
 
     /**
-     * Nodes that the cluster counts as its own, eldest first; some may be dead or cut
-     * off, and not missed yet.
+     * The cluster's member list, oldest first. It may include dead or partitioned nodes
+     * that have not been detected yet.
      */
     private final List<SimNode> nodes = new ArrayList<>();
 
@@ -46,7 +46,10 @@ final class Side {
         return alive;
     }
 
-    /** Asked after every event: a stream would take longer than the rest of the check. */
+    /**
+     * Uses a loop because it runs after every event, where a stream would cost more than
+     * the rest of the check.
+     */
     void collectAlive(List<SimNode> alive) {
         for (SimNode node : this.nodes) {
             if (node.isAlive() && node.side() == this) {
@@ -56,7 +59,8 @@ final class Side {
     }
 
     /**
-     * Tells every node who is there, each in its own time, and never old news after new.
+     * Send the current member list to every node after a random delay. A node never
+     * receives an older list after a newer one.
      */
     void announce() {
         this.map.nodes(List.copyOf(this.nodes));
@@ -69,7 +73,7 @@ final class Side {
         if (node.side() == this) {
             node.signal(new CoordinatorInput.Repartitioning(true));
             if (this.scheduler.chance(0.9)) {
-                // else it is never heard of again
+                // Otherwise the end of the repartitioning is never reported.
                 this.scheduler.after(this.scheduler.millis(0, 3000),
                         () -> node.signal(new CoordinatorInput.Repartitioning(false)));
             }
@@ -78,7 +82,7 @@ final class Side {
         }
     }
 
-    /** The cluster has missed a node. */
+    /** Remove a node whose failure the cluster has detected. */
     void remove(SimNode node) {
         if (this.nodes.remove(node)) {
             announce();

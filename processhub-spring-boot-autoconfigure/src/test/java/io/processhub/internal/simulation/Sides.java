@@ -8,14 +8,14 @@ import java.util.List;
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
-/** The sides of the cluster, and how the network is cut in two and made whole again. */
+/** Splits the simulated network into two sides and merges them again. */
 final class Sides {
 
     private final Simulation simulation;
 
     private final Scheduler scheduler;
 
-    /** Both sides of a split, or the only one. */
+    /** Both sides during a partition, otherwise a single side. */
     private final List<Side> all = new ArrayList<>();
 
     private boolean healing;
@@ -36,7 +36,7 @@ final class Sides {
         return this.all.getFirst();
     }
 
-    /** Until then the sides of a split may not have sorted out what they did apart. */
+    /** Return the time until which conflicts from a partition may remain unresolved. */
     Instant apartUntil() {
         return this.apartUntil;
     }
@@ -52,7 +52,7 @@ final class Sides {
         return null;
     }
 
-    /** Whether the map says that a child was stopped, on each side. */
+    /** Return whether the map of every side records the child as stopped. */
     boolean isStopped(ChildKey key) {
         return this.all.stream().allMatch((side) -> Excuses.isRemoved(side.map().row(key)));
     }
@@ -69,8 +69,8 @@ final class Sides {
     }
 
     /**
-     * Cuts the network in two. Each side goes on with its part of the map, and misses the
-     * other after a while.
+     * Partition the network at random. Each side continues with its part of the map and
+     * detects the loss of the other after a delay.
      */
     void split() {
         List<SimNode> alive = this.all.getFirst().alive();
@@ -80,8 +80,8 @@ final class Sides {
     }
 
     /**
-     * A node stops for so long that the others go on without it, as it does without them
-     * when it wakes.
+     * Pause a node for so long that the others remove it. When it resumes, it is on its
+     * own side of a partition.
      */
     void freeze(SimNode node) {
         if (!isSplit() && this.simulation.alive().size() > 1) {
@@ -99,8 +99,8 @@ final class Sides {
     }
 
     /**
-     * Cuts some nodes off; each node is missed by the other side within so many
-     * milliseconds.
+     * Partition the given nodes from the rest. The other side detects the loss of each
+     * node after {@code least} to {@code most} milliseconds.
      */
     void split(List<SimNode> away, int least, int most) {
         Side first = this.all.getFirst();
@@ -119,8 +119,8 @@ final class Sides {
     }
 
     /**
-     * The cluster goes on without a node, which finds it again after a while, as after
-     * any other split.
+     * Remove a node from the cluster. It rejoins after a delay, as after any other
+     * partition.
      */
     void remove(String address) {
         SimNode node = node(address);
@@ -130,10 +130,7 @@ final class Sides {
         }
     }
 
-    /**
-     * The network is whole again; after a while the smaller side joins the larger one,
-     * each node under a new address.
-     */
+    /** Restore the network, and {@link #merge()} the sides after a delay. */
     void heal() {
         if (!isSplit() || this.healing) {
             return;
@@ -143,7 +140,9 @@ final class Sides {
         this.scheduler.after(this.scheduler.millis(6000, 10000), this::merge);
     }
 
-    /** The smaller side joins the larger one. */
+    /**
+     * Merge the smaller side into the larger one. Each merged node gets a new address.
+     */
     void merge() {
         this.healing = false;
         boolean inOrder = this.all.getFirst().alive().size() >= this.all.getLast().alive().size();

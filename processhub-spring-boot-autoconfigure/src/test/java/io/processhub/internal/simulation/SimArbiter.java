@@ -12,8 +12,8 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database that says who votes: slow or away for all or for some, with a clock of its
- * own, and sometimes it decides without being able to say so.
+ * A simulated database arbiter with its own clock. It can be slow or unreachable for some
+ * or all members, and can commit a write whose response is lost.
  */
 final class SimArbiter {
 
@@ -54,7 +54,7 @@ final class SimArbiter {
         this.clock = clock;
     }
 
-    /** How often it has said anew who votes. */
+    /** Return how often the voter set has been replaced. */
     long rulings() {
         return this.rulings;
     }
@@ -129,7 +129,10 @@ final class SimArbiter {
         return expected == null || expected.equals(this.confirmedAt);
     }
 
-    /** A ruling makes place only for whoever knows it; changed by a {@link Mutant}. */
+    /**
+     * Check the expected record number of a compare-and-set. A {@link Mutant} overrides
+     * this method.
+     */
     private static boolean isCurrent(long named, long present) {
         return named == present;
     }
@@ -140,12 +143,12 @@ final class SimArbiter {
                 && (now.isBefore(this.awayUntil) || now.isBefore(this.cutOff.getOrDefault(node, Instant.MIN)));
     }
 
-    /** Nobody reaches it for a while. */
+    /** Make the database unreachable for all members. */
     void away(Duration duration) {
         this.awayUntil = this.scheduler.now().plus(duration);
     }
 
-    /** One member does not reach it for a while. */
+    /** Make the database unreachable for one member. */
     void cut(SimNode node, Duration duration) {
         this.cutOff.put(node, this.scheduler.now().plus(duration));
     }
@@ -155,8 +158,8 @@ final class SimArbiter {
     }
 
     /**
-     * A replica takes over that has not heard of the last ruling.
-     * @return false if that happens no more
+     * Fail over to a replica that lacks the latest record.
+     * @return {@code false} if faults have been disabled
      */
     boolean failOver() {
         if (!this.calm) {
@@ -167,7 +170,7 @@ final class SimArbiter {
         return !this.calm;
     }
 
-    /** From now on it answers everyone, and soon. */
+    /** Disable all faults. */
     void calm() {
         this.slow = false;
         this.calm = true;

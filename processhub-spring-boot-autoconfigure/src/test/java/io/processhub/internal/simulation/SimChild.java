@@ -5,14 +5,14 @@ import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
 
-/** Thread of a child that counts, and would go on counting where it left off. */
+/** A simulated child instance whose state is a counter. */
 final class SimChild {
 
     private final Effect.StartChild start;
 
     private Claim claim;
 
-    /** What it has counted up to; known when it is up. */
+    /** The child's state, which is valid once the child is up. */
     private long count;
 
     private boolean up;
@@ -21,7 +21,7 @@ final class SimChild {
 
     private boolean freezing;
 
-    /** Its claim is given away, or was, while it runs. */
+    /** Whether its claim is being transferred, or has been, while it still runs. */
     private boolean retiring;
 
     SimChild(Effect.StartChild start) {
@@ -54,7 +54,7 @@ final class SimChild {
         return this.claim.role() == Role.ACTIVE;
     }
 
-    /** It is to be active, and waits for the state that it goes on from. */
+    /** Suspend work after a promotion until the latest state is loaded. */
     void awaitState() {
         this.up = false;
     }
@@ -63,7 +63,10 @@ final class SimChild {
         return this.claim.epoch();
     }
 
-    /** Names it, together with its number. */
+    /**
+     * Return the epoch at startup, which identifies this instance together with the
+     * incarnation number.
+     */
     long startEpoch() {
         return this.start.claim().epoch();
     }
@@ -89,7 +92,7 @@ final class SimChild {
         return this.count;
     }
 
-    /** It works, if it is active: something happens that nobody may forget. */
+    /** Increment the counter if this instance is active. */
     void work() {
         if (this.up && !this.stopping && isActive()) {
             this.count++;
@@ -106,7 +109,7 @@ final class SimChild {
         this.freezing = true;
     }
 
-    /** It goes on after all. */
+    /** Resume work after a cancelled move. */
     void thaw() {
         this.stopping = false;
         this.freezing = false;

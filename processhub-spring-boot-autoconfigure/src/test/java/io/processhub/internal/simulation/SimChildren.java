@@ -15,9 +15,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The threads of children on one member, as the runtime would start, run and stop them.
- */
+/** Simulates the runtime that starts, runs and stops the children of one member. */
 final class SimChildren {
 
     private final Simulation simulation;
@@ -50,7 +48,10 @@ final class SimChildren {
         this.children.clear();
     }
 
-    /** Tells those in the active role that have no limit, or one that is still ahead. */
+    /**
+     * Visit the children in the active role that have no deadline or whose deadline has
+     * not passed.
+     */
     void forEachActive(Predicate<Instant> isAhead, BiConsumer<ChildKey, Long> consumer) {
         this.children.forEach((key, child) -> {
             if (!child.isStopping() && !child.isRetiring() && child.claim().role() == Role.ACTIVE
@@ -60,45 +61,45 @@ final class SimChildren {
         });
     }
 
-    /** Changes whenever children start or end here. */
+    /** Return a counter that increases whenever a child starts or its claim changes. */
     long changes() {
         return this.changes;
     }
 
-    /** Children that have a thread here, with their epochs. */
+    /** Return the children that have a thread on this member, with their epochs. */
     Map<ChildKey, Long> running() {
         Map<ChildKey, Long> running = new TreeMap<>();
         this.children.forEach((key, child) -> running.put(key, child.epoch()));
         return running;
     }
 
-    /** Arguments with which the children here were started. */
+    /** Return the arguments with which each child was started. */
     Map<ChildKey, Object> args() {
         Map<ChildKey, Object> args = new TreeMap<>();
         this.children.forEach((key, child) -> args.put(key, child.args()));
         return args;
     }
 
-    /** Whether a child was told to return so that it can move. */
+    /** Return whether a child has been asked to pause for a handover. */
     boolean isFreezing(ChildKey key) {
         SimChild child = this.children.get(key);
         return child != null && child.isFreezing();
     }
 
-    /** Whether a child runs here only until its successor does. */
+    /** Return whether a child runs only until its successor has started. */
     boolean isRetiring(ChildKey key) {
         SimChild child = this.children.get(key);
         return child != null && child.isRetiring();
     }
 
-    /** What the threads here run under. */
+    /** Return the claim of each running child. */
     Map<ChildKey, Claim> replicas() {
         Map<ChildKey, Claim> replicas = new TreeMap<>();
         this.children.forEach((key, child) -> replicas.put(key, child.claim()));
         return replicas;
     }
 
-    /** Whether a child runs here that was not told to stop. */
+    /** Return whether any child is running that has not been asked to stop. */
     boolean isWorking() {
         return this.children.values().stream().anyMatch((child) -> !child.isStopping());
     }
@@ -112,7 +113,7 @@ final class SimChildren {
         }
     }
 
-    /** Somebody else may get the child from now on. */
+    /** Record that another member may take the child from now on. */
     void retire(ChildKey key) {
         SimChild child = this.children.get(key);
         if (child != null && !child.isStopping()) {
@@ -152,12 +153,17 @@ final class SimChildren {
         }
     }
 
-    /** The newest state; a replica that stands by does not shut out the active one. */
+    /**
+     * Load the latest state. A standby uses epoch 0 so that it does not fence the active
+     * replica.
+     */
     private long open(SimChild child) {
         return this.node.side().states().open(child.key(), child.startId(), child.isActive() ? child.epoch() : 0);
     }
 
-    /** There is one state, that of the only active replica. */
+    /**
+     * Return whether the child persists state, which only the single active replica does.
+     */
     private boolean hasState(SimChild child) {
         return this.simulation.setup().hasOneActive() && child.isActive();
     }
@@ -174,14 +180,17 @@ final class SimChildren {
         });
     }
 
-    /** Sometimes it keeps what it has counted; that takes a while. */
+    /** Occasionally save a checkpoint, after a delay. */
     private void checkpoint(SimChild child) {
         if (child.isUp() && hasState(child) && this.scheduler.chance(0.3)) {
             this.scheduler.after(this.scheduler.millis(0, 50), () -> keep(child));
         }
     }
 
-    /** A state is acknowledged if it is that of the claim which opened it last. */
+    /**
+     * Save a checkpoint. The store acknowledges it only if no later claim has opened the
+     * state.
+     */
     private void keep(SimChild child) {
         if (isCurrent(child) && !this.node.isPaused() && child.isUp() && hasState(child)
                 && save(child, child.count())) {
@@ -204,7 +213,7 @@ final class SimChildren {
         }
     }
 
-    /** It does not work before it has its state. */
+    /** Load the latest state, before which a promoted replica does no work. */
     private void promote(SimChild child, Claim claim) {
         if (isCurrent(child) && child.claim() == claim) {
             long newest = open(child);
@@ -244,13 +253,13 @@ final class SimChildren {
         this.scheduler.after(this.scheduler.millis(0, longest), () -> end(child));
     }
 
-    /** Its last words are kept before anyone hears that it has ended. */
+    /** Save a final checkpoint before the exit is reported. */
     private void end(SimChild child) {
         keep(child);
         exit(child, new ExitReason.Stopped());
     }
 
-    /** A child fails by itself. */
+    /** Make a running child fail. */
     void fail(ChildKey key) {
         SimChild child = this.children.get(key);
         if (child != null && !child.isStopping() && !this.node.isPaused()) {

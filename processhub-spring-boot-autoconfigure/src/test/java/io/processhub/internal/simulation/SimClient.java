@@ -21,39 +21,47 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
-/** The application: starts and stops children, and remembers what it was promised. */
+/**
+ * The simulated application. It starts, updates and stops children, and records the
+ * acknowledged results for the {@link Audit}.
+ */
 final class SimClient {
 
     private final Map<Long, Set<ChildKey>> stopping = new HashMap<>();
 
     private final Set<ChildKey> promised = new TreeSet<>();
 
-    /** Starts without an answer, and what was stopped meanwhile. */
+    /** For each pending start request, the children that were stopped concurrently. */
     private final Map<Long, Set<ChildKey>> starting = new HashMap<>();
 
-    /** Starts under way, or given up, with the children they are to start. */
+    /**
+     * For each pending or timed-out start request, the children that it may still start.
+     */
     private final Map<Long, Set<ChildKey>> wanted = new HashMap<>();
 
-    /** Stops under way, with those of their children that nobody wants to start. */
+    /** For each pending stop request, the children that have no concurrent start. */
     private final Map<Long, Set<ChildKey>> unwanted = new HashMap<>();
 
-    /** Children whose stop was acknowledged, and that nobody has started since. */
+    /** Children whose stop was acknowledged and that have not been started since. */
     private final Set<ChildKey> stopped = new TreeSet<>();
 
-    /** Children that were stopped during a split. */
+    /** Children that were stopped during a partition. */
     private final Set<ChildKey> disputed = new HashSet<>();
 
-    /** Children whose change has no answer yet, by the number of the call. */
+    /** For each pending update request, the children that it updates. */
     private final Map<Long, Set<ChildKey>> changing = new HashMap<>();
 
-    /** The last change of each child that was acknowledged. */
+    /** The last acknowledged update of each child. */
     private final Map<ChildKey, Change> changes = new HashMap<>();
 
     private int lastChange;
 
     private boolean split;
 
-    /** Whether only one side of a split can stop children. */
+    /**
+     * Whether a quorum strategy is used, so that only one side of a partition can stop
+     * children.
+     */
     private final boolean quorate;
 
     private long requests;
@@ -64,7 +72,7 @@ final class SimClient {
 
     private @Nullable StopResult lastStop;
 
-    /** Whether starts wait until their children are built. */
+    /** Whether start requests wait for bean creation. */
     private boolean awaiting;
 
     SimClient(boolean quorate) {
@@ -87,7 +95,9 @@ final class SimClient {
                 this.awaiting, false));
     }
 
-    /** Starts as a member starts the durable children of its configuration. */
+    /**
+     * Start children the way a member starts the durable children in its configuration.
+     */
     void startUnlessStopped(SimNode node, List<ChildSpec> specs) {
         this.starting.put(++this.requests, specs.stream().map(ChildSpec::key).collect(Collectors.toSet()));
         this.wanted.put(this.requests, new HashSet<>());
@@ -96,8 +106,8 @@ final class SimClient {
     }
 
     /**
-     * Starts children that were seen to be stopped, though the answer to the stop may
-     * still come.
+     * Start children that are known to be stopped, although the stop's response may still
+     * be pending.
      */
     void startAnew(SimNode node, List<ChildSpec> specs) {
         specs.forEach((spec) -> this.stopping.values().forEach((keys) -> keys.remove(spec.key())));
@@ -105,12 +115,12 @@ final class SimClient {
     }
 
     /**
-     * From now on the child may run or not, and so it is with children whose start is
-     * going on at the same time.
+     * Stop children. They are no longer required to run, even if a concurrent start
+     * succeeds.
      */
     void stop(SimNode node, List<ChildKey> keys) {
         this.promised.removeAll(keys);
-        // if the stop is lost in a split, so may be what was changed before
+        // If the stop is lost in a partition, earlier updates may be lost too.
         keys.forEach(this.changes::remove);
         this.disputed.addAll(this.split ? keys : List.of());
         this.starting.values().forEach((overlapped) -> overlapped.addAll(keys));
@@ -124,7 +134,7 @@ final class SimClient {
     private record Change(long startId, int number) {
     }
 
-    /** Gives children other arguments: a number that is greater each time. */
+    /** Update the children's arguments to an increasing number. */
     void change(SimNode node, List<ChildKey> keys) {
         Set<ChildKey> free = new TreeSet<>(keys);
         this.changing.values().forEach(free::removeAll);
@@ -142,7 +152,7 @@ final class SimClient {
         this.changing.remove(request);
         result.updated().forEach((key) -> {
             ChildRecord row = view.row(key);
-            // where clocks differ it takes one side to say which change was the last
+            // With skewed clocks, the order of updates is defined only within one side.
             boolean doubtful = this.split && this.quorate || this.disputed.contains(key)
                     || this.stopping.values().stream().anyMatch((keys) -> keys.contains(key));
             if (row != null && !row.isRemoved() && !doubtful) {
@@ -156,12 +166,15 @@ final class SimClient {
         return args.equals("null") ? 0 : Integer.parseInt(args);
     }
 
-    /** The map has lost the row: who remembers the change may be gone. */
+    /**
+     * Stop expecting the last update, because the map lost the record and the members
+     * that knew it may be down.
+     */
     void forgetChange(ChildKey key) {
         this.changes.remove(key);
     }
 
-    /** Whether a row says less than what was acknowledged. */
+    /** Return whether a record lacks the last acknowledged update. */
     boolean isOutdated(ChildRecord row) {
         Change last = this.changes.get(row.key());
         return last != null && !row.isRemoved() && row.startId() == last.startId() && number(row) < last.number();
@@ -170,13 +183,13 @@ final class SimClient {
     void started(long request, StartResult result) {
         this.answers++;
         this.errors = result.errors();
-        // what was not answered in time may still be started
+        // A start that timed out may still take effect.
         this.wanted.getOrDefault(request, Set.of())
             .removeIf((key) -> result.errors()
                 .stream()
                 .noneMatch((error) -> error instanceof ChildError.TimedOut && error.key().equals(key)));
         if (this.awaiting && this.split && !this.quorate) {
-            // who cannot be built is removed, as by a stop
+            // A child whose bean cannot be created is removed, which acts like a stop.
             result.errors()
                 .stream()
                 .filter(ChildError.Refused.class::isInstance)
@@ -208,8 +221,8 @@ final class SimClient {
     }
 
     /**
-     * While the network is split, a stop on one side and a start on the other contradict
-     * each other; either may win.
+     * Record whether the network is partitioned. A stop on one side then conflicts with a
+     * start on the other, and either may win.
      */
     void split(boolean split) {
         this.split = split;
@@ -221,34 +234,35 @@ final class SimClient {
         }
     }
 
-    /**
-     * No one can be blamed for the loss of this child: nobody who lived had heard of it.
-     */
+    /** Stop expecting this child to run, because no surviving member has its record. */
     void excuse(ChildKey key) {
         this.promised.remove(key);
     }
 
-    /** Nobody who lives knows that this child was stopped. */
+    /**
+     * Stop expecting this child to stay stopped, because no surviving member has its
+     * tombstone.
+     */
     void excuseStopped(ChildKey key) {
         this.stopped.remove(key);
     }
 
-    /** Children that must not run any more. */
+    /** Return the children that must not run. */
     Set<ChildKey> stopped() {
         return this.stopped;
     }
 
-    /** Children that must run once things are quiet. */
+    /** Return the children that must run once the cluster has settled. */
     Set<ChildKey> promised() {
         return this.promised;
     }
 
-    /** What was wrong with the last start that was answered. */
+    /** Return the errors of the last completed start. */
     List<ChildError> errors() {
         return this.errors;
     }
 
-    /** The last answer to a stop; null if there was none. */
+    /** Return the result of the last completed stop, if any. */
     @Nullable StopResult lastStop() {
         return this.lastStop;
     }

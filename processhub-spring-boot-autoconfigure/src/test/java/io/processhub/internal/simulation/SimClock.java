@@ -3,7 +3,7 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Clock of one node: it may be wrong, and run a little faster or slower than others. */
+/** The clock of one node, with an optional offset and drift. */
 final class SimClock {
 
     private static final double MOST_DRIFT = 0.01;
@@ -27,20 +27,24 @@ final class SimClock {
         return new SimClock(scheduler, Duration.ZERO, 1);
     }
 
-    /** Off by so much at most, and up to 1 % too fast or too slow. */
+    /**
+     * Create a clock with a random offset up to the given maximum and a drift of up to
+     * 1%.
+     */
     static SimClock skewed(Scheduler scheduler, Duration most) {
         int millis = (int) most.toMillis();
         return new SimClock(scheduler, scheduler.millis(-millis, millis),
                 1 + MOST_DRIFT * (2 * scheduler.random().nextDouble() - 1));
     }
 
-    /** What the clock shows now. */
     Instant now() {
         long elapsed = Duration.between(this.start, this.scheduler.now()).toNanos();
         return this.start.plus(this.offset).plusNanos((this.rate == 1) ? elapsed : (long) (elapsed * this.rate));
     }
 
-    /** When the clock will show a time, or have shown it a moment before. */
+    /**
+     * Return the simulated time at which this clock has just reached the given reading.
+     */
     Instant when(Instant shown) {
         if (this.rate == 1 || shown.equals(Instant.MAX)) {
             return shown.equals(Instant.MAX) ? shown : shown.minus(this.offset);

@@ -5,8 +5,8 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
 
 /**
- * How a child on one member returns, saves its state and ends so that it can move, or
- * refuses to.
+ * Simulates the child's side of a handover: it pauses, saves its state and exits, or
+ * rejects the move.
  */
 final class SimHandover {
 

@@ -20,9 +20,9 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registry map as Hazelcast keeps it: partitions with an owner and one backup; a call
- * waits while its owner is dead but not yet removed; rows are lost with the last node
- * that holds them.
+ * Simulates the Hazelcast registry map. Each partition has an owner and one backup. A
+ * call waits while the owner is dead but not yet removed, and records are lost with the
+ * last node that holds them.
  */
 final class SimMap {
 
@@ -38,7 +38,7 @@ final class SimMap {
 
     private final Map<ChildKey, Long> granted = new HashMap<>();
 
-    /** Whom the last of them was granted to. */
+    /** The member that received the latest epoch of each child. */
     private final Map<ChildKey, MemberId> holders = new HashMap<>();
 
     private final Consumer<ChildRecord> lost;
@@ -53,7 +53,10 @@ final class SimMap {
         }
     }
 
-    /** Rows, the nodes that hold them, owner first, and calls that wait for the owner. */
+    /**
+     * The records of a partition, the nodes that hold them (owner first), and the calls
+     * that wait for the owner.
+     */
     private static final class Partition {
 
         private final Map<ChildKey, ChildRecord> rows = new TreeMap<>();
@@ -72,7 +75,7 @@ final class SimMap {
         return partition(key).rows.get(key);
     }
 
-    /** Whether it has a row of a child that should run. */
+    /** Return whether the map has a record of the child that is not a tombstone. */
     boolean knows(ChildKey key) {
         ChildRecord row = row(key);
         return row != null && !row.isRemoved();
@@ -82,14 +85,14 @@ final class SimMap {
         return this.partitions.stream().flatMap((partition) -> partition.rows.values().stream()).toList();
     }
 
-    /** Carries out one command where its row is, as soon as its owner is alive. */
+    /** Execute a command as soon as the owner of its partition is reachable. */
     void apply(RegistryCommand command, Consumer<@Nullable ChildRecord> answer) {
         apply(null, command, answer);
     }
 
     /**
-     * Carries out a command; while it waits for its owner, it dies with the node that
-     * sent it.
+     * Execute a command. A command that is waiting for the partition owner is dropped if
+     * its caller dies.
      */
     void apply(@Nullable SimNode caller, RegistryCommand command, Consumer<@Nullable ChildRecord> answer) {
         Partition partition = partition(command.key());
@@ -134,7 +137,7 @@ final class SimMap {
         return command;
     }
 
-    /** What a mistake makes of the row that a command answers. */
+    /** Apply the injected bug, if any, to the result of a command. */
     private @Nullable ChildRecord tamper(RegistryCommand command, @Nullable ChildRecord current,
             @Nullable ChildRecord next) {
         if (this.bug != Bug.OTHERS_STAY_ACTIVE || !(command instanceof RegistryCommand.Promote promote)
@@ -147,8 +150,9 @@ final class SimMap {
     }
 
     /**
-     * Every epoch granted for a child is greater than every one granted before; but for a
-     * row that is written anew right after its loss, whose epoch rests on the clock.
+     * Check that each new epoch of a child is greater than all earlier ones. A record
+     * that is recreated right after its loss is exempt, because its epoch is derived from
+     * the clock.
      */
     private void checkGrants(boolean restored, @Nullable ChildRecord before, ChildRecord after) {
         checkCount(after);
@@ -161,8 +165,8 @@ final class SimMap {
                 .anyMatch((c) -> c.epoch() == claim.epoch() && c.member().equals(claim.member()));
             long last = this.granted.getOrDefault(after.key(), 0L);
             boolean anew = before == null && this.simulation.excuses().isExcused(after.key());
-            // who has the grants of a quorum may take again what a lost row gave it, and
-            // it never used
+            // A member with a quorum's grant may reclaim an unused epoch that it held in
+            // a lost record.
             boolean again = this.simulation.setup().isQuorate() && claim.epoch() == last
                     && claim.member().equals(this.holders.get(after.key()))
                     && !this.simulation.invariants().wasActive(after.key(), claim.epoch());
@@ -187,15 +191,18 @@ final class SimMap {
     }
 
     /**
-     * Under a quorum strategy voters keep the order of epochs, and they know those of
-     * active replicas only.
+     * Return whether the claim's epoch must be unique. Under a quorum strategy the voters
+     * order the epochs, and they track only active replicas.
      */
     private boolean isUnique(Claim claim) {
         return !this.simulation.setup().isQuorate()
                 || this.simulation.setup().hasOneActive() && claim.role() == Role.ACTIVE;
     }
 
-    /** Compares the rows whose owner is this node, or one of others, with its view. */
+    /**
+     * Compare the node's view with the partitions owned by that node or by one of {@code
+     * others}.
+     */
     CoordinatorInput.Scanned scan(SimNode node, RegistryView view, Instant expiredBefore, Set<String> others) {
         List<ChildRecord> newer = new ArrayList<>();
         List<ChildKey> behind = new ArrayList<>();
@@ -231,7 +238,7 @@ final class SimMap {
         }
     }
 
-    /** A node is dead: what only it held is lost. */
+    /** Discard the records that only the crashed node held. */
     void crashed(SimNode node) {
         for (Partition partition : this.partitions) {
             if (partition.holders.contains(node)
@@ -243,8 +250,7 @@ final class SimMap {
     }
 
     /**
-     * The cluster has noticed who is there: backups become owners, and soon get backups
-     * of their own.
+     * Apply a new member list: backups become owners, and get new backups after a delay.
      */
     void nodes(List<SimNode> nodes) {
         for (Partition partition : this.partitions) {
@@ -269,7 +275,7 @@ final class SimMap {
         }
     }
 
-    /** A node is about to leave: its partitions go to others first, with their rows. */
+    /** Migrate the partitions of a node that is about to leave. */
     void evacuate(SimNode node, List<SimNode> others) {
         List<SimNode> alive = others.stream().filter(this::isReachable).toList();
         for (Partition partition : this.partitions) {
@@ -284,9 +290,7 @@ final class SimMap {
         return node.isAlive() && node.side().map() == this;
     }
 
-    /**
-     * The map as the nodes of another side go on with it: with the rows that they hold.
-     */
+    /** Create the map for the other side of a network partition. */
     SimMap copy() {
         SimMap copy = new SimMap(this.simulation, this.scheduler, this.bug, this.lost);
         for (int i = 0; i < PARTITIONS; i++) {
@@ -298,10 +302,7 @@ final class SimMap {
         return copy;
     }
 
-    /**
-     * The nodes of the other side are out of reach: what only they hold is lost to this
-     * side.
-     */
+    /** Discard the records that are held only by nodes on the other side. */
     void cut() {
         for (Partition partition : this.partitions) {
             partition.holders.removeIf((holder) -> holder.isAlive() && holder.side().map() != this);
@@ -313,7 +314,7 @@ final class SimMap {
         }
     }
 
-    /** Takes in the rows of another side; of two rows of a child the newer one stays. */
+    /** Merge the records of another side. The newer record of each child wins. */
     void merge(SimMap other) {
         for (int i = 0; i < PARTITIONS; i++) {
             Partition partition = this.partitions.get(i);

@@ -10,10 +10,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls of one member to the registry map, which take time, and may come late or go
- * unanswered.
- */
+/** Simulates one member's calls to the registry map, which can be delayed or lost. */
 final class SimMapCalls {
 
     private final Simulation simulation;
@@ -31,8 +28,8 @@ final class SimMapCalls {
     }
 
     /**
-     * One row after another may be served at another time by another owner; the answer
-     * comes when all are.
+     * Execute each command independently, as different partition owners would, and
+     * respond when all have completed.
      */
     void call(Effect.CallMap call) {
         if (this.simulation.network().losesCall()) {

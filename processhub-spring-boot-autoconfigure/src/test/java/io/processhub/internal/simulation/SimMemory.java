@@ -7,8 +7,8 @@ import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What children had counted up to when it was acknowledged that this is kept: whoever is
- * active next has to go on from there, unless the network was split or merged in between.
+ * Records the last acknowledged state of each child, and checks that the next active
+ * instance continues from it, unless the network was partitioned or merged in between.
  */
 final class SimMemory {
 
@@ -21,25 +21,25 @@ final class SimMemory {
     private record Last(long startId, long count, Side side, boolean handedOver) {
     }
 
-    /** Its state is safe, and it does not work any more. */
+    /** Record the state that a child saved for a handover. */
     void handedOver(SimChild child, Side side) {
         this.kept.put(child.key(), new Last(child.startId(), child.count(), side, true));
     }
 
-    /** Its checkpoint is safe. */
+    /** Record an acknowledged checkpoint. */
     void acknowledged(SimChild child, Side side) {
         this.kept.put(child.key(), new Last(child.startId(), child.count(), side, false));
     }
 
     /**
-     * A child was stopped: a start that was asked for before, and is tried again, begins
-     * anew.
+     * Discard the state of a stopped child, because a retried earlier start begins
+     * without state.
      */
     void stopped(ChildKey key) {
         this.kept.remove(key);
     }
 
-    /** A child is up. */
+    /** Check the initial state of a child that has started. */
     void continued(SimChild child, SimNode node) {
         Last last = goesOn(child, node);
         if (last != null && last.handedOver()) {
@@ -48,7 +48,7 @@ final class SimMemory {
         }
     }
 
-    /** A replica that stood by has become active. */
+    /** Check the state of a promoted standby. */
     void promoted(SimChild child, SimNode node) {
         Last last = goesOn(child, node);
         if (last != null && last.count() > 0) {
@@ -62,23 +62,25 @@ final class SimMemory {
             return null;
         }
         if (child.count() != last.count()) {
-            throw new AssertionError(child.key() + " goes on from " + child.count() + " on " + node.name()
+            throw new AssertionError(child.key() + " continues from " + child.count() + " on " + node.name()
                     + ", not from " + last.count());
         }
         return last;
     }
 
-    /** Forgets everything: the sides of a split do not know what the other one does. */
+    /** Discard all expectations, because the sides of a partition do not share state. */
     void forget() {
         this.kept.clear();
     }
 
-    /** How often a child went on where another one had stopped. */
+    /** Return how often a child continued from handed-over state. */
     long continuations() {
         return this.continued;
     }
 
-    /** How often a replica became active, and went on from what another one had kept. */
+    /**
+     * Return how often a promoted replica continued from another replica's checkpoint.
+     */
     long promotions() {
         return this.promoted;
     }

@@ -14,7 +14,10 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Messages between nodes: late, out of order, and in bad times lost or doubled. */
+/**
+ * Delivers messages between nodes with delays and reordering. In lossy mode it also drops
+ * and duplicates them.
+ */
 final class SimNetwork {
 
     private final Scheduler scheduler;
@@ -25,7 +28,7 @@ final class SimNetwork {
 
     private final Set<ChildKey> startedTwice = new HashSet<>();
 
-    /** Ways that are cut, and until when. */
+    /** The directed links that are down, with the time at which each recovers. */
     private final Map<String, Instant> cuts = new HashMap<>();
 
     private Weather weather = Weather.FAIR;
@@ -54,14 +57,12 @@ final class SimNetwork {
         this.lossy = lossy;
     }
 
-    /** How many answers of the registry map get lost from now on, of all. */
+    /** Set the fraction of registry map responses that are lost. */
     void loseAnswers(double share) {
         this.lostAnswers = share;
     }
 
-    /**
-     * From now on this share of the calls to the registry map times out without effect.
-     */
+    /** Set the fraction of registry map calls that time out without effect. */
     void loseCalls(double share) {
         this.lostCalls = share;
     }
@@ -70,23 +71,23 @@ final class SimNetwork {
         return this.lostCalls > 0 && this.scheduler.chance(this.lostCalls);
     }
 
-    /** Whether an answer of the registry map gets lost. */
+    /** Decide whether the next registry map response is lost. */
     boolean losesAnswer() {
         double share = this.lossy ? Math.max(0.05, this.lostAnswers) : this.lostAnswers;
         return share > 0 && this.scheduler.chance(share);
     }
 
-    /** What becomes of messages from now on, beside all other trouble. */
+    /** Set a rule that delays or drops messages in addition to the random faults. */
     void weather(Weather weather) {
         this.weather = weather;
     }
 
-    /** From now on every message arrives, some of them late. */
+    /** Deliver every message from now on, although some may be late. */
     void reliable() {
         this.reliable = true;
     }
 
-    /** From now on every message arrives, and soon. */
+    /** Deliver every message promptly from now on. */
     void calm() {
         this.lossy = false;
         this.calm = true;
@@ -94,19 +95,23 @@ final class SimNetwork {
     }
 
     /**
-     * Children whose start was delivered twice: the second time it may come after a stop.
+     * Return the children whose start message was duplicated. The duplicate may arrive
+     * after a stop.
      */
     Set<ChildKey> startedTwice() {
         return this.startedTwice;
     }
 
-    /** Messages from one node to another get lost for a while; answers do not. */
+    /**
+     * Drop messages from one node to another for the duration. The reverse direction is
+     * unaffected.
+     */
     void cut(SimNode from, SimNode to, Duration duration) {
         String way = way(from, to);
         this.cuts.put(way, this.scheduler.now().plus(duration));
     }
 
-    /** A node and the eldest hear each other; none of the others hears that node. */
+    /** Cut the links between a node and all other nodes except the oldest. */
     void seclude(SimNode node, List<SimNode> nodes, Duration duration) {
         nodes.stream().skip(1).filter((other) -> other != node).forEach((other) -> {
             cut(node, other, duration);
@@ -118,7 +123,10 @@ final class SimNetwork {
         return !this.reliable && this.scheduler.now().isBefore(this.cuts.getOrDefault(way(from, to), Instant.MIN));
     }
 
-    /** Whether a member takes its own vote for granted; changed by a {@link Mutant}. */
+    /**
+     * Return whether a member ignores its own rejections. A {@link Mutant} overrides this
+     * method.
+     */
     private static boolean isUnchecked() {
         return false;
     }

@@ -28,8 +28,8 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.RegistryView;
 
 /**
- * One member: a real coordinator with its view, and what the simulation does in place of
- * the runtime.
+ * A simulated member: a real coordinator and registry view, with a simulated runtime that
+ * executes the coordinator's effects.
  */
 final class SimNode {
 
@@ -81,7 +81,8 @@ final class SimNode {
     private LongSummaryStatistics steps = new LongSummaryStatistics();
 
     /**
-     * @param place where it listens; a member that was restarted listens there again
+     * Create a member.
+     * @param place its listen address, which a restarted member reuses
      */
     SimNode(Simulation simulation, Side side, String name, String place, HubSettings settings) {
         this.simulation = simulation;
@@ -99,7 +100,7 @@ final class SimNode {
         this.mapCalls = new SimMapCalls(simulation, this.scheduler, this);
     }
 
-    /** Where messages to it go; another one after each merge. */
+    /** Return the address to which messages are sent, which changes with each merge. */
     String address() {
         return this.address;
     }
@@ -125,7 +126,9 @@ final class SimNode {
         return this.self.id();
     }
 
-    /** No hub runs here, and none will: the node has a part of the map, no more. */
+    /**
+     * Permanently stop the hub on this node. The node continues to hold map partitions.
+     */
     void dismissHub() {
         this.withoutHub = true;
         this.children.clear();
@@ -135,19 +138,19 @@ final class SimNode {
         return this.withoutHub;
     }
 
-    /** What its coordinator has done since this was asked last, step by step. */
+    /** Return and reset the statistics of the coordinator's {@link Work} per input. */
     LongSummaryStatistics takeSteps() {
         LongSummaryStatistics taken = this.steps;
         this.steps = new LongSummaryStatistics();
         return taken;
     }
 
-    /** How much its coordinator remembers, by fields. */
+    /** Return the number of entries that the coordinator retains, by field. */
     Map<String, Integer> remembered() {
         return Footprint.of(this.coordinator);
     }
 
-    /** Changes whenever children start or end here. */
+    /** Return a counter that increases whenever a child starts or its claim changes. */
     long changes() {
         return this.children.changes();
     }
@@ -172,12 +175,15 @@ final class SimNode {
         return this.coordinator.members();
     }
 
-    /** Children that have a thread here, with their epochs. */
+    /** Return the children that have a thread on this member, with their epochs. */
     Map<ChildKey, Long> running() {
         return this.children.running();
     }
 
-    /** Answers to calls that wanted a child elsewhere; "null" if it went there. */
+    /**
+     * Return the failure message of each completed move request, or {@code "null"} for a
+     * success.
+     */
     List<String> movesAnswered() {
         return this.movesAnswered;
     }
@@ -230,8 +236,7 @@ final class SimNode {
     }
 
     /**
-     * Children that would find themselves active if they looked now, and in the active
-     * role, with their epochs.
+     * Return the children that have the active role and a valid lease, with their epochs.
      */
     Map<ChildKey, Long> active() {
         Map<ChildKey, Long> active = new TreeMap<>();
@@ -239,7 +244,7 @@ final class SimNode {
         return active;
     }
 
-    /** Tells each of them with its epoch. */
+    /** Visit each {@link #active()} child with its epoch. */
     void forEachActive(BiConsumer<ChildKey, Long> consumer) {
         if (this.children.isEmpty() || !this.alive || !isBefore(this.leaseEnd)) {
             return;
@@ -247,7 +252,10 @@ final class SimNode {
         this.children.forEachActive(this::isBefore, consumer);
     }
 
-    /** How long its lease still runs by its clock; negative if it is over. */
+    /**
+     * Return the remaining lease time by this member's clock, which is negative after
+     * expiry.
+     */
     Duration leaseLeft() {
         return Duration.between(this.clock.now(), this.leaseEnd);
     }
@@ -299,7 +307,7 @@ final class SimNode {
             case Effect.StartChild start -> this.children.start(start);
             case Effect.FreezeChild freeze -> this.handover.freeze(freeze);
             case Effect.OfferState _ -> {
-                // what children make of two states is their own matter
+                // Merging two states is up to the child and is not simulated.
             }
             case Effect.StopChild stop -> this.children.stop(stop);
             case Effect.ChangeClaim change -> this.children.follow(change);

@@ -14,7 +14,9 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
 
-/** The simulation's map as one of its nodes sees it, behind the port of the runtime. */
+/**
+ * Adapts one node's access to the {@link SimMap} to the {@link RegistryMap} interface.
+ */
 final class SimRegistryMap implements RegistryMap {
 
     private final SimMap map;

@@ -9,11 +9,11 @@ import io.processhub.internal.runtime.RegistryMapContract;
 import io.processhub.partition.Divergence;
 import org.jspecify.annotations.NullUnmarked;
 
-/** What the simulation plays with is a registry map as good as Hazelcast's. */
+/** Verifies that the simulated map meets the same contract as the Hazelcast map. */
 @NullUnmarked
 class SimRegistryMapTest extends RegistryMapContract {
 
-    /** The first node had all partitions; since its crash the others share them. */
+    /** Crash the first node, which owns all partitions, so that the others share them. */
     @Override
     protected List<? extends RegistryMap> newMap() {
         Simulation simulation = new Simulation(Seeds.one(), null, new Divergence());

@@ -5,7 +5,10 @@ import java.util.TreeMap;
 
 import io.processhub.ChildKey;
 
-/** States of children as the store keeps them: the newest of each, guarded by epochs. */
+/**
+ * A simulated state store that holds the latest state of each child and fences writes by
+ * epoch.
+ */
 final class SimStates {
 
     private final Map<ChildKey, Entry> entries = new TreeMap<>();
@@ -13,7 +16,7 @@ final class SimStates {
     private record Entry(long startId, long epoch, long value) {
     }
 
-    /** The newest state; from now on nobody under a smaller epoch may save one. */
+    /** Return the latest state, and reject later writes with a lower epoch. */
     long open(ChildKey key, long startId, long epoch) {
         Entry entry = this.entries.get(key);
         long value = (entry == null || entry.startId() != startId) ? 0 : entry.value();
@@ -23,7 +26,7 @@ final class SimStates {
         return value;
     }
 
-    /** Answers whether it was saved. */
+    /** Save a state, and return whether the write was accepted. */
     boolean save(ChildKey key, long startId, long epoch, long value) {
         Entry entry = this.entries.get(key);
         boolean current = entry == null || entry.epoch() <= epoch;

@@ -16,8 +16,9 @@ import io.processhub.internal.protocol.Effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster under overlapping faults, from a seed: its parts, and how members come and
- * go. The {@link Invariants} are checked after every event.
+ * A deterministic simulated cluster, driven by a seed. It connects the simulated
+ * components, and adds and removes members. The {@link Invariants} are checked after
+ * every event.
  */
 final class Simulation {
 
@@ -35,7 +36,10 @@ final class Simulation {
 
     private int named;
 
-    /** Names that members keep wherever they come back, by their addresses. */
+    /**
+     * The member name for each address. A member keeps its name when it restarts at
+     * another address.
+     */
     private final Map<String, String> names = new HashMap<>();
 
     private boolean keepsNodes;
@@ -124,16 +128,14 @@ final class Simulation {
         return this.trace;
     }
 
-    /**
-     * Notes what happens to the child whose name is given by {@code -Dprocesshub.trace}.
-     */
+    /** Trace an event if it concerns the child named by {@code -Dprocesshub.trace}. */
     void trace(ChildKey key, String who, Object what) {
         if (key.value().equals(TRACED)) {
             note("   " + who + ": " + what);
         }
     }
 
-    /** Notes a message that names the traced child. */
+    /** Trace a message if it mentions the traced child. */
     void traceMessage(String who, Object message) {
         if (!TRACED.isEmpty() && message.toString().matches(".*\\b" + TRACED + "\\b.*")) {
             note("   " + who + ": " + message);
@@ -144,7 +146,7 @@ final class Simulation {
         this.trace.add(this.scheduler.now() + " " + what);
     }
 
-    /** Nodes on which the hub runs. */
+    /** Return the live nodes that run the hub. */
     List<SimNode> alive() {
         List<SimNode> alive = new ArrayList<>();
         for (Side side : this.sides.all()) {
@@ -156,7 +158,7 @@ final class Simulation {
         return alive;
     }
 
-    /** Nodes stay in the cluster from now on when their hubs have ended, half of them. */
+    /** Let about half of the nodes stay in the cluster after their hub has stopped. */
     void keepNodes() {
         this.keepsNodes = true;
     }
@@ -165,7 +167,7 @@ final class Simulation {
         return ChildSpec.of(key.value(), "worker", Json.NULL);
     }
 
-    /** Something failed that the member has survived. */
+    /** Fail the run if a member reports an exception that was not injected. */
     void reported(Effect.Report report) {
         if (!Moods.isToBlame(report.failure())) {
             throw new AssertionError(report.what(), report.failure());
@@ -173,8 +175,8 @@ final class Simulation {
     }
 
     /**
-     * Members that have never met may each found an electorate of their own: no quorum
-     * strategy can know better.
+     * Give the initial members time to discover each other. Members that have never met
+     * may each create their own voter set, which no quorum strategy can prevent.
      */
     void meet() {
         if (this.setup.isQuorate()) {
@@ -187,7 +189,7 @@ final class Simulation {
         return join(place, place);
     }
 
-    /** A node comes on which the hub does not run. */
+    /** Add a node that does not run the hub. */
     SimNode joinWithoutHub() {
         String place = "n" + ++this.named;
         Side side = this.sides.first();
@@ -217,7 +219,7 @@ final class Simulation {
         return node;
     }
 
-    /** Kills a node; the cluster misses it after a while. */
+    /** Kill a node. The cluster detects the crash after a delay. */
     void crash(SimNode node) {
         end(node);
         this.sides.missSoon(node, 100, 600);
@@ -231,61 +233,62 @@ final class Simulation {
         this.excuses.excuseUnknown(stopped);
     }
 
-    /** Kills a node; those who are cut off from it notice nothing. */
+    /**
+     * Kill a node. Its own side detects the crash immediately, and the other side never
+     * does.
+     */
     void crashUnseen(SimNode node) {
         end(node);
         node.side().remove(node);
     }
 
-    /** Kills a node; another one comes up in its place. */
+    /** Kill a node, and start a replacement at its address after a delay. */
     void restart(SimNode node) {
         crash(node);
         this.scheduler.after(this.scheduler.millis(50, 3000), () -> succeed(node));
     }
 
-    /** Kills a node, which is missed at once. */
+    /** Kill a node. The cluster detects the crash immediately. */
     void kill(SimNode node) {
         crash(node);
         this.sides.all().forEach((side) -> side.remove(node));
     }
 
-    /** Another node comes up in the place of one that is dead, on the first side. */
+    /** Start a node at the address of a dead node, on the first side. */
     SimNode succeed(SimNode dead) {
         return join(dead.place() + "#" + ++this.named, dead.place());
     }
 
-    /** Another node comes up at a new address, by the name of this one. */
+    /** Start a node with the given node's name at a new address. */
     SimNode comeBackElsewhere(SimNode before) {
         String place = "m" + ++this.named;
         this.names.put(place, this.names.computeIfAbsent(before.place(), (first) -> first));
         return join(place, place);
     }
 
-    /** The same, at the address of one that is dead. */
+    /** Start a node with the name of {@code before} at the address of {@code dead}. */
     SimNode comeBackAt(SimNode before, SimNode dead) {
         this.names.put(dead.place(), this.names.computeIfAbsent(before.place(), (first) -> first));
         return succeed(dead);
     }
 
-    /** What a member at an address tells of itself. */
+    /** Return the labels of the member at the given address. */
     Map<String, String> labels(String place) {
         return Map.of(Member.NAME_LABEL, this.names.getOrDefault(place, place));
     }
 
-    /**
-     * Another node comes up in the place of one that is dead, where it reaches this one.
-     */
+    /** Start a node at the address of a dead node, on the same side as {@code beside}. */
     SimNode succeed(SimNode dead, SimNode beside) {
         return join(dead.place() + "#" + ++this.named, dead.place(), beside.side());
     }
 
-    /** A node that has handed over its children leaves. */
+    /** Remove a node that has finished draining. */
     void left(SimNode node) {
         note("left " + node.name());
         if (node.children().isWorking()) {
             throw new AssertionError(node.name() + " left with children: " + node.running());
         }
-        // a child that does not stop keeps its hub, unless the JVM ends
+        // A stuck child keeps its hub running unless the JVM exits.
         if (this.keepsNodes && this.scheduler.chance(0.5) && node.children().isEmpty()) {
             node.dismissHub();
             return;
@@ -297,7 +300,10 @@ final class Simulation {
         this.excuses.excuseUnknown(stopped);
     }
 
-    /** Someone wants a child elsewhere; it stays there until members come or go. */
+    /**
+     * Request a manual move, which pins the child to the target until the membership
+     * changes.
+     */
     void move(SimNode node, ChildKey key, SimNode target) {
         note("move " + key + " to " + target.name() + ", asked for at " + node.name());
         this.settling.guest();
@@ -308,7 +314,10 @@ final class Simulation {
         this.scheduler.run(duration, this.invariants::check);
     }
 
-    /** Most claims that a child may have: all members that ever were count. */
+    /**
+     * Return the maximum number of claims per child, based on all members that have ever
+     * joined.
+     */
     int mostClaims() {
         return this.setup.redundancy().copies(this.named);
     }

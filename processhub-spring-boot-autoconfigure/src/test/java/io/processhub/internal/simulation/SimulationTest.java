@@ -13,77 +13,77 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Lives of a cluster whose network is whole, mostly. */
+/** Runs randomized simulations, mostly under the divergence strategy. */
 class SimulationTest {
 
     private static final int SEEDS = 50;
 
     /**
-     * The search begins with the seed that found a bug before. That only saves time.
+     * Seeds that detected each bug previously. The search starts there only to save time.
      */
     private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 69, Bug.NO_TOMBSTONES, 81,
             Bug.STALE_EXIT, 65, Bug.PROMOTED_UNSEEN, 25, Bug.LATER_SPEC_LOST, 12);
 
     @Test
     void everyChildRunsOnceAfterOverlappingFaults() {
-        assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.run(seed, null))).as("calls that were answered").isPositive();
+        assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.run(seed, null))).as("completed client calls").isPositive();
     }
 
     @Test
-    void whatMovesGoesOnFromTheStateThatWasHandedOver() {
-        assertThat(Seeds.sum(SEEDS / 5, Chaos::handover)).as("children that went on elsewhere")
+    void movedChildContinuesFromHandedOverState() {
+        assertThat(Seeds.sum(SEEDS / 5, Chaos::handover)).as("children that continued after a handover")
             .isGreaterThan(Seeds.count(SEEDS / 5));
     }
 
     @Test
-    void whatIsStoppedAmidFaultsStaysSo() {
-        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.stopping(seed, null))).as("calls that were answered")
+    void stoppedChildrenStayStoppedDespiteFaults() {
+        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.stopping(seed, null))).as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void whatIsChangedAmidFaultsRunsAsItWasChangedLast() {
+    void updatedChildrenRunWithTheLatestArgumentsDespiteFaults() {
         assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.changing(seed, null, new Divergence()))
                 + Seeds.sum(SEEDS / 20, (seed) -> Chaos.changing(seed, null, new MajorityQuorum(1, true))))
-            .as("calls that were answered")
+            .as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void whoseBeanWasAwaitedRunsOrWasNeverStarted() {
+    void startThatAwaitsBeanCreationEitherRunsTheChildOrHasNoEffect() {
         assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new MajorityQuorum(1, true))))
-            .as("calls that were answered")
+            .as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void whoHasSaidGoodbyeIsGoneThoughItsNodeStays() {
+    void memberIsRemovedAfterGoodbyeEvenIfItsNodeStays() {
         assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.parting(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.parting(seed, new MajorityQuorum(1, true))))
-            .as("calls that were answered")
+            .as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void whileSettingsDifferAllGoByThoseOfTheEldest() {
+    void membersWithDifferentSettingsFollowTheOldest() {
         assertThat(Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new Divergence()))
                 + Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new MajorityQuorum(1, true))))
-            .as("calls that were answered")
+            .as("completed client calls")
             .isPositive();
     }
 
     @Test
-    void whatIsStartedAnewIsNotStoppedByAnOldStop() {
+    void retriedStopDoesNotStopAChildThatWasStartedAgain() {
         assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new MajorityQuorum(1, true))))
-            .as("calls that were answered")
+            .as("completed client calls")
             .isPositive();
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
-    void aPlantedBugIsFoundWithin200Seeds(Bug bug) {
+    void injectedBugIsDetectedWithin200Seeds(Bug bug) {
         Optional<Long> found = LongStream.range(0, 200)
             .mapToObj((i) -> (FOUND_BY.getOrDefault(bug, 0) + i) % 200)
             .filter((seed) -> isFound(seed, bug))

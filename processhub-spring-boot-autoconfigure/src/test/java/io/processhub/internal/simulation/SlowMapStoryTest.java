@@ -12,18 +12,20 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The map answers late, so a newcomer finds its children there, and says that they run,
- * before their old member knows that it has given them away.
+ * Tests slow map responses: a joining member finds its children in the map and reports
+ * them as running before the previous holder learns that its transfer succeeded.
  */
 class SlowMapStoryTest {
 
     private static final int CHILDREN = 80;
 
-    /** More than an answer takes, and less than a child is waited for. */
+    /**
+     * Longer than a map response takes, and shorter than the wait for a child's arrival.
+     */
     private static final Duration STEP = Duration.ofSeconds(2);
 
     @Test
-    void theNextChildrenDoNotWaitForThoseThatRunAlready() {
+    void furtherMovesDoNotWaitForChildrenThatHaveAlreadyArrived() {
         Seeds.play(3, (seed) -> {
             Simulation simulation = new Simulation(seed, null, new Divergence());
             simulation.setup().calmChildren();
@@ -37,14 +39,14 @@ class SlowMapStoryTest {
             simulation.run(STEP);
             simulation.setup().delayMapAnswers(Duration.ofMillis(800));
             SimNode newcomer = simulation.join();
-            // nothing moves while parts of the map do
+            // No child moves while map partitions are migrating.
             for (int tenths = 0; tenths < 100 && newcomer.running().isEmpty(); tenths++) {
                 simulation.run(Duration.ofMillis(100));
             }
             int before = newcomer.running().size();
             while (before < CHILDREN / 5) {
                 simulation.run(STEP);
-                assertThat(newcomer.running()).as("children of the newcomer").hasSizeGreaterThan(before);
+                assertThat(newcomer.running()).as("children on the new member").hasSizeGreaterThan(before);
                 before = newcomer.running().size();
             }
             simulation.setup().delayMapAnswers(Duration.ZERO);

@@ -19,12 +19,12 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.migration.ColdSwap;
 
 /**
- * Three members that know each other and vote, on a network without trouble but for what
- * a {@link Story} makes.
+ * A fixture for scripted scenarios: three connected voters on a network whose only faults
+ * are those that the scenario injects.
  */
 final class Stage {
 
-    /** Most of what a step of a story may take. */
+    /** The timeout for one step of a scenario. */
     private static final int PATIENCE_MILLIS = 20_000;
 
     private final Simulation simulation;
@@ -39,7 +39,6 @@ final class Stage {
         this(seed, tolerance, new ColdSwap());
     }
 
-    /** With members of which children move in this way. */
     Stage(long seed, PartitionToleranceStrategy tolerance, MigrationStrategy migration) {
         this.simulation = new Simulation(seed, null, tolerance);
         this.simulation.setup().moveBy(migration);
@@ -55,7 +54,7 @@ final class Stage {
         return this.simulation;
     }
 
-    /** The eldest. */
+    /** Return the oldest member. */
     SimNode a() {
         return this.a;
     }
@@ -64,19 +63,25 @@ final class Stage {
         return this.b;
     }
 
-    /** The youngest. */
+    /** Return the youngest member. */
     SimNode c() {
         return this.c;
     }
 
-    /** Another member, which votes too if the strategy lets so many vote. */
+    /**
+     * Add a member, and give it time to become a voter if the strategy allows more
+     * voters.
+     */
     SimNode join() {
         SimNode another = this.simulation.join();
         pass(10_000);
         return another;
     }
 
-    /** A child that belongs on one member, and on another one when that is gone. */
+    /**
+     * Find a child key that belongs to {@code owner}, and to {@code next} when {@code
+     * owner} is down.
+     */
     ChildKey child(SimNode owner, SimNode next) {
         List<Member> members = this.a.members();
         List<Member> others = members.stream().filter((member) -> !member.id().equals(owner.id())).toList();
@@ -93,12 +98,15 @@ final class Stage {
         return owners.getFirst().id();
     }
 
-    /** Starts a child, asked for at its owner. */
+    /** Request the start of a child on its owner. */
     void start(ChildKey key, SimNode owner) {
         this.simulation.client().start(owner, List.of(Simulation.spec(key)));
     }
 
-    /** Starts a child, and waits until it is active on its owner and everyone knows. */
+    /**
+     * Start a child, and wait until it is active on its owner and its claim is in every
+     * view.
+     */
     void run(ChildKey key, SimNode owner) {
         start(key, owner);
         awaitActive(key, owner);
@@ -119,18 +127,18 @@ final class Stage {
         await("a quorum", () -> Stream.of(nodes).allMatch((node) -> node.quorum().held()));
     }
 
-    /** Waits until a member has renewed its lease a moment ago. */
+    /** Wait until a member has just renewed its lease. */
     void awaitRenewal(SimNode node) {
         await("lease of " + node.name(), () -> node.leaseLeft().toMillis() > 960);
     }
 
-    /** From now on messages like these are lost. */
+    /** Drop matching messages from now on. */
     void lose(BiPredicate<SimNode, Way> lost) {
         this.simulation.network()
             .weather((from, to, message) -> lost.test(from, new Way(to, message)) ? Weather.LOST : Duration.ZERO);
     }
 
-    /** A message and where it goes. */
+    /** A message and its destination address. */
     record Way(String to, Message message) {
 
         boolean to(SimNode node) {
@@ -140,15 +148,19 @@ final class Stage {
     }
 
     /**
-     * Lets time pass until something is so; a story that does not come to it is wrong.
+     * Advance time until the condition holds. A timeout means that the scenario is
+     * broken, so it is not reported as an {@link AssertionError}.
      */
     void await(String what, BooleanSupplier condition) {
         if (!passUntil(PATIENCE_MILLIS, condition)) {
-            throw new IllegalStateException("never came to: " + what);
+            throw new IllegalStateException("Timed out waiting for: " + what);
         }
     }
 
-    /** Lets so much time pass at most; answers whether it came to it. */
+    /**
+     * Advance time until the condition holds or the timeout expires, and return whether
+     * it holds.
+     */
     boolean passUntil(int millis, BooleanSupplier condition) {
         for (int i = 0; i < millis && !condition.getAsBoolean(); i++) {
             pass(1);

@@ -11,76 +11,80 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 
 /**
- * Three members in just the trouble in which one mistake in the protocol lets two of them
- * be active for a child, or one under an epoch that is past. Without the mistake nothing
- * happens. The seed only moves messages by milliseconds.
+ * Scripted fault scenarios that start with three members. In each one, a specific {@link
+ * Mutant} causes a child to be active twice or under an outdated epoch, while the correct
+ * protocol stays safe. The seed only shifts message timing by milliseconds.
  */
 enum Story {
 
     /**
-     * The two voters that confirm the holder, which has no vote itself, crash and come
-     * back at once; then they can read only from the third, which knows nothing of it,
-     * while the lease still runs.
+     * The holder is not a voter. The two voters that confirm its lease crash and restart
+     * immediately. While the lease is still valid, they can read grants only from the
+     * third voter, which does not know of the holder.
      */
     VOTERS_BACK_DURING_LEASE(new StaticQuorum(2, false), VoterPlots::votersBackDuringLease),
 
     /**
-     * A member is cut off, and loses its child to the others; one of these crashes and
-     * comes back on its side of the cut.
+     * A member is partitioned, and its child is taken over. A member of the majority then
+     * crashes and restarts on the minority side.
      */
     VOTER_BACK_WITHOUT_MEMORY(VoterPlots::voterBackWithoutMemory),
 
     /**
-     * The same among five; all that have crashed come back, and then one of them once
-     * more, which reads from the others.
+     * Like {@link #VOTER_BACK_WITHOUT_MEMORY} with five members. All crashed members
+     * restart, then one of them restarts again and reads grants from the others.
      */
     VOTERS_BACK_ONE_AFTER_THE_OTHER(VoterPlots::votersBackOneAfterTheOther),
 
     /**
-     * A member is cut off while two others are let in; then one that agreed to that
-     * crashes, and comes back beside the one that has not heard of it.
+     * A member is partitioned while two voters are added. A voter that accepted the
+     * change then crashes and restarts on the side that missed it.
      */
     VOTER_BACK_AMONG_THE_OUTDATED(VoterPlots::voterBackAmongTheOutdated),
 
     /**
-     * A member is cut off; the others let more of them vote. Then one that agreed to that
-     * crashes, comes back beside it, and agrees to let others vote that come, too.
+     * A member is partitioned, and the majority adds voters. A voter that accepted the
+     * change then crashes, restarts on the minority side, and is asked to accept other
+     * new voters there.
      */
     VOTER_FORGETS_ELECTORATE(new DynamicQuorum(55, Duration.ofSeconds(30)), VoterPlots::voterForgetsElectorate),
 
     /**
-     * The holder is confirmed by one voter, which is to take over from it when the
-     * network rejects what the two say to each other.
+     * Only one other voter confirms the holder's lease. That voter takes over the child
+     * when a partition separates the two.
      */
     HOLDER_HEARD_BY_ONE(HolderPlots::holderHeardByOne),
 
-    /** A member is frozen, and wakes when another one has taken its child over. */
+    /** A member is paused, and resumes after its child has been taken over. */
     HOLDER_FROZEN(HolderPlots::holderFrozen),
 
     /**
-     * A member is cut off, and loses its child to another one, where it is stopped; then
-     * it comes back, and its request for a lease is faster than the news.
+     * A member is partitioned, and its child is taken over and then stopped. When the
+     * member returns, its lease request arrives before it receives the registry updates.
      */
     STALE_HOLDER_BACK(HolderPlots::staleHolderBack),
 
     /**
-     * The vote that completes a quorum is late; the lease, which does not name the child
-     * yet, ends later than that voter waits. Then the member is cut off.
+     * The vote that completes a grant arrives late. The lease, which does not cover the
+     * child yet, outlasts that voter's reservation. The member is then partitioned.
      */
     GRANT_ON_ITS_WAY(HolderPlots::grantOnItsWay),
 
     /**
-     * A member is cut off, and loses its child to the others; these crash for good, and
-     * someone says that it is alone.
+     * A member is partitioned, and its child is taken over. The majority then crashes
+     * permanently, and an operator resets the cluster size to one.
      */
     WINNERS_LOST(VoterPlots::winnersLost),
 
-    /** The same, and nobody says it: an arbiter knows who was left, and since when. */
+    /**
+     * Like {@link #WINNERS_LOST} without the reset, because the arbiter records the last
+     * voters and when they were seen.
+     */
     WINNERS_LOST_BEFORE_ARBITER(new DatabaseArbiter(Duration.ofSeconds(15)), ArbiterPlots::winnersLostBeforeArbiter),
 
     /**
-     * A member strikes off the others, who do not reach the arbiter; then they do, and it
-     * does not.
+     * A member evicts the others while they cannot reach the arbiter. They then regain
+     * access to it, and the member loses access.
      */
     ARBITER_HEARD_BY_OTHERS(new DatabaseArbiter(Duration.ofSeconds(15)), ArbiterPlots::arbiterHeardByOthers),
 
@@ -94,19 +98,22 @@ enum Story {
     ARBITER_CLOCK_STEPS_FORWARD(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterPlots::arbiterClockStepsForward),
 
     /**
-     * A member is cut off, and loses its child to another one; of the two voters that
-     * agreed to that, one is let go and the other one crashes. Its successor can read
-     * only from the third.
+     * A member is partitioned, and its child is taken over. Of the two voters that
+     * granted the takeover, one is removed and the other crashes. Its successor can read
+     * grants only from the third voter.
      */
     GRANT_KNOWN_TO_ONE(new Forgetful(), VoterPlots::grantKnownToOne),
 
     /**
-     * The same, but the third cannot read from that one before it crashes, and a newcomer
-     * was let in by then, which knows of no grants either.
+     * Like {@link #GRANT_KNOWN_TO_ONE}, but the informed voter crashes before the third
+     * voter can read from it. A new voter has been added by then, which knows no grants
+     * either.
      */
     GRANT_KNOWN_TO_NOBODY(new Forgetful(), VoterPlots::grantKnownToNobody);
 
-    /** Two of at most three voters, who do not wait for those that are lost. */
+    /**
+     * A quorum of two among at most three voters, which removes lost voters immediately.
+     */
     private record Forgetful() implements PartitionToleranceStrategy {
 
         @Override
@@ -134,7 +141,9 @@ enum Story {
         this.plot = plot;
     }
 
-    /** Plays it; throws an {@link AssertionError} if something does not hold. */
+    /**
+     * Run the scenario, and throw an {@link AssertionError} if an invariant is violated.
+     */
     void play(long seed) {
         Stage stage = new Stage(seed, this.tolerance);
         try {
@@ -147,7 +156,10 @@ enum Story {
         }
     }
 
-    /** For a {@link MutantLoader}, to which all types of this package are strangers. */
+    /**
+     * The entry point for {@link MutantLoader}, which has its own copy of this enum and
+     * so passes the constant by name.
+     */
     static void play(String name, long seed) {
         valueOf(name).play(seed);
     }

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A quick deployment: voters are told to leave as soon as their successors are up, which
- * have other addresses, and do not vote yet.
+ * Simulates a fast rolling deployment: voters drain as soon as their successors have
+ * started at new addresses, before the successors can vote.
  */
 class SuccessorsFirstTest {
 
@@ -29,7 +29,7 @@ class SuccessorsFirstTest {
 
     @ParameterizedTest
     @MethodSource("threeOfFive")
-    void thoseThatStayKeepTheirQuorum(PartitionToleranceStrategy tolerance) {
+    void remainingMembersKeepTheirQuorum(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance);
             replace(stage, List.of(stage.a(), stage.join(), stage.join()));
@@ -62,7 +62,7 @@ class SuccessorsFirstTest {
     }
 
     @Test
-    void aSuccessorThatIsFrozenKeepsNobodyFromLeaving() {
+    void pausedSuccessorDoesNotBlockADrain() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(3, true));
             replace(stage, List.of(stage.a())).getFirst().pause(Duration.ofSeconds(20));
@@ -71,14 +71,14 @@ class SuccessorsFirstTest {
         });
     }
 
-    /** A broken version was deployed, and is replaced in turn. */
+    /** A broken version is deployed and then replaced. */
     @ParameterizedTest
     @MethodSource("twoOfThree")
-    void successorsMayCrashWhileTheyAreLetIn(PartitionToleranceStrategy tolerance) {
+    void successorsMayCrashWhileBeingAddedAsVoters(PartitionToleranceStrategy tolerance) {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, tolerance);
             List<SimNode> broken = replace(stage, List.of(stage.a(), stage.b()));
-            stage.await("the first is let in", () -> stage.c().quorum().required() == 3);
+            stage.await("first successor added", () -> stage.c().quorum().required() == 3);
             broken.forEach(stage.simulation()::kill);
             stage.pass(20_000);
             broken.forEach((dead) -> stage.join());
@@ -99,7 +99,7 @@ class SuccessorsFirstTest {
     }
 
     @Test
-    void aSuccessorInACrashLoopKeepsNobodyFromLeaving() {
+    void crashLoopingSuccessorDoesNotBlockADrain() {
         Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
         SimNode successor = replace(stage, List.of(stage.a())).getFirst();
         for (int i = 0; i < 12; i++) {
@@ -107,7 +107,7 @@ class SuccessorsFirstTest {
             stage.simulation().kill(successor);
             successor = stage.simulation().succeed(successor);
         }
-        assertThat(stage.a().isAlive()).as("still here").isFalse();
+        assertThat(stage.a().isAlive()).as("draining member is alive").isFalse();
     }
 
     private static void crashAfter(Stage stage, List<SimNode> leaving) {
@@ -118,7 +118,9 @@ class SuccessorsFirstTest {
         assertThat(stage.simulation().alive()).allMatch((node) -> node.quorum().held());
     }
 
-    /** Answers their successors. */
+    /**
+     * Start a successor for each member, drain the members, and return the successors.
+     */
     private static List<SimNode> replace(Stage stage, List<SimNode> leaving) {
         List<SimNode> successors = leaving.stream().map((node) -> stage.simulation().join()).toList();
         stage.await("up", () -> stage.b().members().size() == stage.simulation().alive().size());

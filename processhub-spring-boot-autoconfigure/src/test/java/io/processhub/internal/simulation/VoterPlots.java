@@ -9,10 +9,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 
-/**
- * Steps of each {@link Story} in which voters crash, and what they knew is lost with
- * them.
- */
+/** The steps of each {@link Story} in which voters crash and lose their state. */
 final class VoterPlots {
 
     private VoterPlots() {
@@ -135,7 +132,7 @@ final class VoterPlots {
                     || from == stage.b() && way.message() instanceof VotingMessage.TableAnswer;
         });
         stage.simulation().kill(stage.c());
-        stage.await("newcomer let in", () -> letIn[0]);
+        stage.await("new voter added", () -> letIn[0]);
         stage.pass(100);
         stage.simulation().kill(stage.b());
         stage.simulation().sides().merge();

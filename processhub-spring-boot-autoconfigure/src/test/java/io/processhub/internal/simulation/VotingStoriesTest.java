@@ -27,14 +27,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Stories of a few members, each told of the right protocol, of which it must be
- * harmless, and of one with a mistake, which it must show.
+ * Runs scripted voting scenarios. Each {@link Story} must be safe with the correct
+ * protocol and must expose its {@link Mutant}.
  */
 class VotingStoriesTest {
 
     private static final int SEEDS = 2;
 
-    private static final long SEEDS_WITH_MISTAKE = 10;
+    private static final long SEEDS_PER_MUTANT = 10;
 
     @ParameterizedTest
     @EnumSource(Story.class)
@@ -43,11 +43,12 @@ class VotingStoriesTest {
     }
 
     /**
-     * Whoever was cut off votes as soon as it is back: the next split may need its vote.
+     * Returning members must vote again immediately, because the next partition may need
+     * their votes.
      */
     @ParameterizedTest
     @MethodSource("threeOfFive")
-    void aSplitRightAfterAnotherOneHasASideWithAQuorum(PartitionToleranceStrategy tolerance) {
+    void oneSideHasQuorumInAPartitionRightAfterAnother(PartitionToleranceStrategy tolerance) {
         Stage stage = new Stage(Seeds.one(), tolerance);
         SimNode d = stage.join();
         SimNode e = stage.join();
@@ -56,25 +57,25 @@ class VotingStoriesTest {
         stage.simulation().sides().split(List.of(d, e), 5, 10);
         stage.pass(15_000);
         stage.simulation().sides().heal();
-        stage.await("together again", () -> stage.c().members().size() == 5 && d.members().size() == 5);
+        stage.await("sides merged", () -> stage.c().members().size() == 5 && d.members().size() == 5);
         stage.pass(300);
         stage.simulation().sides().split(List.of(stage.a(), stage.b()), 5, 10);
         stage.await("taken over", () -> Stream.of(stage.c(), d, e).anyMatch((node) -> node.active().containsKey(key)));
     }
 
     /**
-     * Whenever it begins to leave, and although nobody hears its goodbye: it was about to
-     * vote, or did.
+     * Varies when the member starts to leave, so that it is about to vote or already
+     * votes. Its goodbye is lost.
      */
     @Test
-    void whoLeavesAsItIsLetInIsNotWaitedFor() {
+    void memberThatLeavesWhileBeingAddedAsVoterIsNotAwaited() {
         long seed = Seeds.one();
         IntStream.range(0, 100).parallel().forEach((step) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
             stage.run(key, stage.a());
             stage.c().drain();
-            stage.await("two, step " + step, () -> !stage.c().isAlive());
+            stage.await("c gone, step " + step, () -> !stage.c().isAlive());
             stage.pass(5000);
             SimNode late = stage.simulation().join();
             stage.pass(230 + step);
@@ -89,11 +90,12 @@ class VotingStoriesTest {
     }
 
     /**
-     * The voters have promised a child to its next member when the two are cut off from
-     * each other, and its last one does not know: each of them would go on with it.
+     * The voters have granted a child to the target of a move when a partition separates
+     * the two members. The previous holder does not know of the grant, so both could run
+     * the child.
      */
     @Test
-    void whoeverTakesBackAChildThatItWasAboutToHandOverAsksTheVotersAnew() {
+    void holderRequestsANewGrantAfterAnAbortedHandover() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
@@ -105,7 +107,7 @@ class VotingStoriesTest {
                 return way.to(stage.a()) && way.message() instanceof VotingMessage.GrantAnswer;
             });
             stage.simulation().move(stage.a(), key, stage.b());
-            stage.await("asked for " + key, () -> asked[0]);
+            stage.await("grant request for " + key, () -> asked[0]);
             stage.pass(25);
             stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             stage.awaitActive(key, stage.b());
@@ -114,7 +116,7 @@ class VotingStoriesTest {
     }
 
     @Test
-    void aStartThatIsOvertakenByTheLossOfTheQuorumIsRefusedSoon() {
+    void startFailsPromptlyWhenQuorumIsLostBeforeItCompletes() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
@@ -128,9 +130,12 @@ class VotingStoriesTest {
         });
     }
 
-    /** Also one that comes when the lease is over, and the member has yet to say so. */
+    /**
+     * Includes a start that arrives after the lease has expired but before the member
+     * reports the loss of quorum.
+     */
     @Test
-    void whenTheQuorumIsAboutToGoEveryStartIsRefusedSoonToo() {
+    void startFailsPromptlyAtAnyTimeDuringLossOfQuorum() {
         Seeds.play(130, (seed) -> {
             int millis = 10 * Math.floorMod(seed, 130);
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
@@ -147,11 +152,11 @@ class VotingStoriesTest {
     }
 
     /**
-     * The others take the child over from the member that was cut off, and do not know of
-     * the stop: it wins only if it is not said to have been done.
+     * The majority takes over the child without knowing of the stop. That is correct only
+     * if the stop is not reported as successful.
      */
     @Test
-    void aStopThatTheOthersCannotHearOfIsNotAcknowledged() {
+    void stopOnThePartitionedSideIsNotAcknowledged() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             ChildKey key = stage.child(stage.a(), stage.b());
@@ -159,13 +164,13 @@ class VotingStoriesTest {
             stage.simulation().sides().split(List.of(stage.a()), 3000, 5000);
             stage.simulation().client().stop(stage.a(), List.of(key));
             stage.awaitActive(key, stage.b());
-            stage.await("answered", () -> stage.simulation().client().lastStop() != null);
-            assertThat(stage.simulation().client().lastStop()).as("answer, seed %d", seed)
+            stage.await("the stop result", () -> stage.simulation().client().lastStop() != null);
+            assertThat(stage.simulation().client().lastStop()).as("stop result, seed %d", seed)
                 .satisfies((answer) -> assertThat(answer.errors()).hasSize(1));
         });
     }
 
-    /** Although its lease is over, and its voters answer slowly as it wakes. */
+    /** The lease expires during the pause, and the voters respond slowly afterwards. */
     @Test
     void aPauseOfTwoSecondsMovesAndRestartsNothing() {
         Seeds.play(SEEDS, (seed) -> {
@@ -178,18 +183,18 @@ class VotingStoriesTest {
                 .weather((from, to, message) -> Duration.ofMillis(message instanceof VotingMessage ? 180 : 0));
             stage.a().pause(Duration.ofSeconds(2));
             stage.pass(5000);
-            assertThat(stage.a().changes()).as("starts and ends, seed %d", seed).isEqualTo(changes);
+            assertThat(stage.a().changes()).as("child starts and claim changes, seed %d", seed).isEqualTo(changes);
             assertThat(stage.a().active()).as("active, seed %d", seed).containsKey(key);
         });
     }
 
     /**
-     * A setting is changed member by member: the first one with the longer lease is cut
-     * off, and the others give away its children when their own, shorter ones would be
-     * over.
+     * During a rolling configuration change, the first member with a longer lease is
+     * partitioned. The voters reassign its children after their own, shorter lease
+     * duration.
      */
     @Test
-    void whoHasALongerLeaseThanItsVotersActsNoLongerThanTheyWait() {
+    void memberWithALongerLeaseStopsWithinTheVotersLeaseDuration() {
         Seeds.play(SEEDS, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
             stage.simulation().setup().leaseBy(new LeaseSettings(Duration.ofSeconds(5), false));
@@ -201,7 +206,7 @@ class VotingStoriesTest {
                 stage.pass(1);
                 assertThat(d.active()).as("active, seed %d", seed).containsKey(key);
             }
-            assertThat(d.changes()).as("starts and ends, seed %d", seed).isEqualTo(changes);
+            assertThat(d.changes()).as("child starts and claim changes, seed %d", seed).isEqualTo(changes);
             stage.simulation().sides().split(List.of(d), 5, 10);
             stage.awaitActive(key, stage.a());
             stage.pass(5000);
@@ -215,30 +220,31 @@ class VotingStoriesTest {
 
     @Tag("long")
     @ParameterizedTest
-    @MethodSource("mistakesInStories")
-    void theStoryShowsTheMistake(Mutant mutant) throws ReflectiveOperationException {
+    @MethodSource("mutantsForScenarios")
+    void scenarioExposesItsMutant(Mutant mutant) throws ReflectiveOperationException {
         MutantLoader loader = new MutantLoader(mutant);
         long found = 0;
-        // a share of a fixed sample: not every seed shows the mistake
-        for (long seed = 0; seed < SEEDS_WITH_MISTAKE && found <= SEEDS_WITH_MISTAKE / 2; seed++) {
+        // Require a majority of a fixed sample, because not every seed exposes the
+        // mutant.
+        for (long seed = 0; seed < SEEDS_PER_MUTANT && found <= SEEDS_PER_MUTANT / 2; seed++) {
             found += isShown(loader, seed) ? 1 : 0;
         }
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
-        assertThat(found).as("seeds that show %s", mutant).isGreaterThan(SEEDS_WITH_MISTAKE / 2);
+        assertThat(found).as("seeds that expose %s", mutant).isGreaterThan(SEEDS_PER_MUTANT / 2);
     }
 
-    static Stream<Mutant> mistakesInStories() {
+    static Stream<Mutant> mutantsForScenarios() {
         return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.story() != null);
     }
 
     @Test
-    void everyStoryShowsAMistake() {
-        assertThat(mistakesInStories().map(Mutant::story)).contains(Story.values());
+    void everyScenarioHasAMutant() {
+        assertThat(mutantsForScenarios().map(Mutant::story)).contains(Story.values());
     }
 
     /**
-     * Not that the story ends otherwise, but that two are active, or one under an epoch
-     * that is past.
+     * Return whether the scenario fails. The failure must be a child that is active twice
+     * or under an outdated epoch, not merely a different outcome.
      */
     private static boolean isShown(MutantLoader loader, long seed) throws ReflectiveOperationException {
         try {
@@ -254,11 +260,11 @@ class VotingStoriesTest {
     }
 
     /**
-     * Who is cut off tells only its own side that a child is to stop. That is forgotten
-     * when the sides meet, and the other one runs the child by then.
+     * A partitioned member records a stop only on its own side. That record loses when
+     * the sides merge, because the other side has taken over the child by then.
      */
     @Test
-    void aStopIsAnsweredWhenTheMapStillKnowsItAfterTheSidesHaveMet() {
+    void stopIsAcknowledgedOnlyIfItSurvivesTheMerge() {
         LongAdder answered = new LongAdder();
         Seeds.play(20, (seed) -> {
             Stage stage = new Stage(seed, new MajorityQuorum(1, true));
@@ -275,7 +281,7 @@ class VotingStoriesTest {
                     .noneMatch((node) -> node.running().containsKey(key));
             }
         });
-        assertThat(answered.sum()).as("stops that were answered in time").isPositive();
+        assertThat(answered.sum()).as("stops acknowledged in time").isPositive();
     }
 
 }

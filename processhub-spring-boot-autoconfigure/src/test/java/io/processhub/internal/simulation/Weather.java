@@ -4,17 +4,17 @@ import java.time.Duration;
 
 import io.processhub.internal.protocol.Message;
 
-/** Decides how late a message is. */
+/** A rule that delays or drops simulated messages. */
 @FunctionalInterface
 interface Weather {
 
-    /** Nothing is late. */
+    /** Adds no delay. */
     Weather FAIR = (from, to, message) -> Duration.ZERO;
 
-    /** So late that no story waits for it. */
+    /** A delay longer than any scenario, which effectively drops the message. */
     Duration LOST = Duration.ofDays(1);
 
-    /** By how much a message from a node to an address is late. */
+    /** Return the additional delay for a message. */
     Duration delay(SimNode from, String to, Message message);
 
 }

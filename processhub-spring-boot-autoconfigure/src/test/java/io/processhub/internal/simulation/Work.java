@@ -1,8 +1,8 @@
 package io.processhub.internal.simulation;
 
 /**
- * What a {@link WorkLoader} counts: calls of our methods and steps of their loops, among
- * them what they do for each element that the JDK walks for them.
+ * A deterministic measure of CPU work: the method calls and branches in project code,
+ * including callbacks from the JDK. {@link WorkLoader} inserts the counting calls.
  */
 public final class Work {
 
@@ -11,12 +11,12 @@ public final class Work {
     private Work() {
     }
 
-    /** Called wherever something is done. */
+    /** Count one unit of work. Instrumented code calls this method. */
     public static void add() {
         done++;
     }
 
-    /** So much was done until now; 0 where nobody counts. */
+    /** Return the work counted so far, or 0 if the classes are not instrumented. */
     static long done() {
         return done;
     }

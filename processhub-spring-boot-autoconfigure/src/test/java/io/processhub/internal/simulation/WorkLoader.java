@@ -10,7 +10,7 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 
-/** Loads the classes of the hub anew, so that they count what they do. */
+/** Reloads the project's classes with instrumentation that counts their {@link Work}. */
 final class WorkLoader extends OwnLoader {
 
     private static final ClassDesc WORK = ClassDesc.of(Work.class.getName());
