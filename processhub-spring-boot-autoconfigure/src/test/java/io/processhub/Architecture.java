@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Logger;
 
+import com.hazelcast.instance.EndpointQualifier;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -87,9 +88,12 @@ final class Architecture {
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
                 "event", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
-        table.put("hazelcast.map", List.of("", "protocol", "registry", "runtime", "hazelcast.wire"));
-        table.put("hazelcast.delivery", List.of("", "protocol", "runtime", "hazelcast.wire"));
-        table.put("hazelcast", List.of("", "runtime", "hazelcast.wire", "hazelcast.map", "hazelcast.delivery"));
+        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire"));
+        table.put("hazelcast.map",
+                List.of("", "protocol", "registry", "runtime", "hazelcast.wire", "hazelcast.bridge"));
+        table.put("hazelcast.delivery", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge"));
+        table.put("hazelcast",
+                List.of("", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.map", "hazelcast.delivery"));
         table.put("durability", List.of("", "protocol", "runtime"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("metrics", List.of("", "restart", "type", "state", "child", "hub"));
@@ -163,6 +167,15 @@ final class Architecture {
             .that(not(under("hazelcast").or(under("autoconfigure")).or(in(List.of("cloud", "metrics", "test")))))
             .should()
             .dependOnClassesThat(resideInAPackage("com.hazelcast.."));
+    }
+
+    static ArchRule hazelcastInternalsStayInTheBridge() {
+        return noClasses().that(not(in(List.of("hazelcast.bridge"))))
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("com.hazelcast..internal..", "com.hazelcast..impl..", "com.hazelcast.instance..")
+                        .and(not(belongToAnyOf(EndpointQualifier.class))))
+            .as("only the bridge package uses Hazelcast's non-public classes");
     }
 
     static ArchRule testLibrariesStayInThePackageForTests() {

@@ -65,17 +65,16 @@ class ArchitectureTest {
     }
 
     static Stream<Named<ArchRule>> rules() {
-        return Stream
-            .of(Architecture.noCycles(), Architecture.pureClassesUseTheJdkOnly(),
-                    Architecture.theAnnotationUsesSpringsStereotypesOnly(), Architecture.hazelcastStaysInItsPackage(),
-                    Architecture.springStaysOutOfTheHazelcastPackage(),
-                    Architecture.testLibrariesStayInThePackageForTests(), Architecture.noThreads(),
-                    Architecture.noConcurrency(), Architecture.onlyTheViewIsAConcurrentMap(),
-                    Architecture.onlyTheRootAnswersFutures(), Architecture.noSynchronizedMethods(),
-                    Architecture.noSynchronizedBlocks(), Architecture.noClocksAndDice(),
-                    Architecture.nobodyAsksForTimeOrChance(), Architecture.textOfUsersForgesNoLinesOfTheLog(),
-                    Architecture.applicationCodeRunsOnIsolatedThreads(), Architecture.everyPackageIsNullMarked(),
-                    Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
+        return Stream.of(Architecture.noCycles(), Architecture.pureClassesUseTheJdkOnly(),
+                Architecture.theAnnotationUsesSpringsStereotypesOnly(), Architecture.hazelcastStaysInItsPackage(),
+                Architecture.hazelcastInternalsStayInTheBridge(), Architecture.springStaysOutOfTheHazelcastPackage(),
+                Architecture.testLibrariesStayInThePackageForTests(), Architecture.noThreads(),
+                Architecture.noConcurrency(), Architecture.onlyTheViewIsAConcurrentMap(),
+                Architecture.onlyTheRootAnswersFutures(), Architecture.noSynchronizedMethods(),
+                Architecture.noSynchronizedBlocks(), Architecture.noClocksAndDice(),
+                Architecture.nobodyAsksForTimeOrChance(), Architecture.textOfUsersForgesNoLinesOfTheLog(),
+                Architecture.applicationCodeRunsOnIsolatedThreads(), Architecture.everyPackageIsNullMarked(),
+                Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
             .map((rule) -> Named.of(rule.getDescription(), rule));
     }
 
@@ -92,6 +91,7 @@ class ArchitectureTest {
                 breaks(Architecture.pureClassesUseTheJdkOnly(), RuleBreakers.KnowsSpring.class,
                         RuleBreakers.KnowsHazelcast.class, RuleBreakers.KnowsJackson.class, RuleBreakers.Logs.class),
                 breaks(Architecture.hazelcastStaysInItsPackage(), RuleBreakers.KnowsHazelcast.class),
+                breaks(Architecture.hazelcastInternalsStayInTheBridge(), RuleBreakers.UsesHazelcastInternals.class),
                 breaks(Architecture.testLibrariesStayInThePackageForTests(), ArchitectureTest.class),
                 breaks(Architecture.noThreads(), RuleBreakers.StartsThreads.class),
                 breaks(Architecture.noConcurrency(), RuleBreakers.Locks.class, RuleBreakers.CountsAtomically.class,

@@ -17,11 +17,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.Node;
 import io.processhub.coordination.HubSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.ApplicationContext;
 import tools.jackson.databind.JsonNode;
+
+import org.springframework.context.ApplicationContext;
 
 /**
  * Classes that each break a rule of the architecture, to see that the rules can fail.
@@ -52,6 +54,14 @@ final class RuleBreakers {
 
         String name(HazelcastInstance hazelcast) {
             return hazelcast.getName();
+        }
+
+    }
+
+    static final class UsesHazelcastInternals {
+
+        boolean isRunning(Node node) {
+            return node.isRunning();
         }
 
     }

@@ -24,6 +24,7 @@ import io.processhub.internal.hazelcast.LocalMembers;
 import io.processhub.internal.hazelcast.MemberLog;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.WireFactory;
+import io.processhub.internal.hazelcast.bridge.SteadyClock;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
@@ -166,7 +167,7 @@ public final class HazelcastConfigs {
     }
 
     private static Config complete(Config config, int backups) {
-        HazelcastClock.install();
+        SteadyClock.install();
         config.getSerializationConfig().addDataSerializableFactory(WireType.FACTORY_ID, new WireFactory());
         HazelcastCluster.tellProtocol(config);
         if (config.getProperty(HazelcastRequirements.SHUTDOWN_HOOK) == null) {

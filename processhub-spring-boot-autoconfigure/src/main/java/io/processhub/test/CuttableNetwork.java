@@ -15,16 +15,11 @@ import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
-import com.hazelcast.instance.impl.DefaultNodeExtension;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.instance.impl.NodeExtension;
-import com.hazelcast.internal.nio.ConnectionListener;
-import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberContext;
+import io.processhub.internal.hazelcast.bridge.MemberLauncher;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * machine. When a port is cut off, existing connections to it are closed and new ones are
  * rejected.
  */
-final class CuttableNetwork
-        implements HazelcastMember.Starter, MemberSocketInterceptor, ConnectionListener<ServerConnection> {
+final class CuttableNetwork implements HazelcastMember.Starter, MemberSocketInterceptor {
 
     private final Supplier<List<String>> others;
 
@@ -77,11 +71,11 @@ final class CuttableNetwork
             .get(EndpointQualifier.MEMBER) instanceof ServerSocketEndpointConfig members) {
             members.setSocketInterceptorConfig(asked);
         }
-        HazelcastInstance started = HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
-                new Context(config));
-        this.port = node(started).getThisAddress().getPort();
+        HazelcastInstance started = MemberLauncher.start(config, new MemberContext(config), this);
+        this.port = MemberNode.of(started).address().getPort();
         this.member = started;
-        node(started).getServer().addConnectionListener(this);
+        // A connection may be in progress at the moment of a cut.
+        MemberNode.of(started).closeNewConnections(this.cut::contains, "the network is cut");
         return started;
     }
 
@@ -93,13 +87,9 @@ final class CuttableNetwork
         HazelcastInstance started = this.member;
         if (started == null) {
             throw new IllegalStateException("The application provides its own Hazelcast instance (expected: none, so"
-            + " that the test kit can kill and disconnect members).");
+                    + " that the test kit can kill and disconnect members).");
         }
         return started;
-    }
-
-    private static Node node(HazelcastInstance instance) {
-        return ((HazelcastInstanceProxy) instance).getOriginal().node;
     }
 
     int port() {
@@ -112,7 +102,7 @@ final class CuttableNetwork
 
     void cut(Set<Integer> ports) {
         this.cut.addAll(ports);
-        node(member()).getServer().getConnections().forEach(this::connectionAdded);
+        MemberNode.of(member()).closeConnections(this.cut::contains, "the network is cut");
     }
 
     void mend() {
@@ -135,50 +125,11 @@ final class CuttableNetwork
         }
     }
 
-    /**
-     * Close a connection to a port that is cut off, including one that was being
-     * established when the network was cut.
-     */
-    @Override
-    public void connectionAdded(ServerConnection connection) {
-        if (connection.getRemoteAddress() != null && this.cut.contains(connection.getRemoteAddress().getPort())) {
-            connection.close("the network is cut", null);
-        }
-    }
-
-    @Override
-    public void connectionRemoved(ServerConnection connection) {
-    }
-
     private final class Others extends TcpIpConfig {
 
         @Override
         public List<String> getMembers() {
             return CuttableNetwork.this.others.get();
-        }
-
-    }
-
-    /**
-     * Installs the socket interceptor. Hazelcast Community Edition calls interceptors but
-     * does not load them from the configuration.
-     */
-    private final class Context extends MemberContext {
-
-        Context(Config config) {
-            super(config);
-        }
-
-        @Override
-        public NodeExtension createNodeExtension(Node node) {
-            return new DefaultNodeExtension(node) {
-
-                @Override
-                public MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
-                    return CuttableNetwork.this;
-                }
-
-            };
         }
 
     }

@@ -1,6 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
-import io.processhub.hazelcast.HazelcastClock;
+import io.processhub.internal.hazelcast.bridge.SteadyClock;
 import io.processhub.internal.runtime.HubStartException;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -22,7 +22,7 @@ final class HazelcastInitializer implements BeanFactoryPostProcessor {
                             + DefaultLifecycleProcessor.EXIT_PROPERTY_NAME + "=onRefresh.",
                     null);
         }
-        HazelcastClock.install();
+        SteadyClock.install();
     }
 
 }

@@ -1,6 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
-import com.hazelcast.instance.BuildInfoProvider;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
@@ -23,7 +23,7 @@ final class OldHazelcastFailureAnalyzer extends AbstractFailureAnalyzer<LinkageE
 
     private static FailureAnalysis analysis(String missing, LinkageError cause) {
         return new FailureAnalysis(
-                "Hazelcast " + BuildInfoProvider.getBuildInfo().getVersion()
+                "Hazelcast " + HazelcastInternals.version()
                         + " is on the class path, which lacks something that is used: " + missing,
                 "Use Hazelcast 5.5 to 5.7: either the version that Spring Boot manages, or one that the build sets (with"
                         + " Spring Boot's Maven parent: <hazelcast.version>5.7.0</hazelcast.version>). All members must run the same major and minor version.",

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -44,7 +45,7 @@ final class OwnMember implements DisposableBean {
      * has not, and that it can do without.
      */
     private static void loadSilently() {
-        String name = "com.hazelcast.instance.impl.HazelcastInstanceFactory";
+        String name = HazelcastInternals.INSTANCE_FACTORY;
         LoggingSystem logging = LoggingSystem.get(OwnMember.class.getClassLoader());
         LoggerConfiguration configured = logging.getLoggerConfiguration(name);
         LogLevel before = (configured != null) ? configured.getConfiguredLevel() : null;

@@ -8,12 +8,12 @@ import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.instance.EndpointQualifier;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 
@@ -57,8 +57,7 @@ public final class HazelcastMember {
 
     private static HazelcastInstance start(Config config, StartupWait wait) {
         try {
-            return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
-                    new MemberContext(config));
+            return MemberLauncher.start(config, new MemberContext(config), null);
         }
         catch (HazelcastException ex) {
             if (ex.getCause() instanceof BindException bind && !isForeignAddress(bind)) {
@@ -76,8 +75,8 @@ public final class HazelcastMember {
 
     private static HubStartException notTaken(IllegalStateException cause) {
         return new HubStartException(
-                "This member was not taken into the cluster. It has version "
-                        + BuildInfoProvider.getBuildInfo().getVersion() + " of Hazelcast: " + cause.getMessage() + ".",
+                "This member was not taken into the cluster. It has version " + HazelcastInternals.version()
+                        + " of Hazelcast: " + cause.getMessage() + ".",
                 "Use the same major and minor version of Hazelcast on all members. Spring Boot chooses the version unless"
                         + " the build overrides it, and changing it requires a stop of all members. For other causes, see the"
                         + " com.hazelcast log messages above.",

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.TcpIpConfig;
-import com.hazelcast.internal.util.AddressUtil;
-import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals.HostAndPort;
 
 /**
  * The configured member addresses, with host names replaced by their current IP
@@ -51,21 +51,21 @@ public final class ListedMembers extends TcpIpConfig {
     }
 
     private List<String> resolve(String entry) {
-        AddressHolder parts = AddressUtil.getAddressHolder(entry, this.defaultPort);
-        if (NUMERIC.matcher(parts.getAddress()).matches()) {
-            return List.of(parts.getAddress() + ":" + parts.getPort());
+        HostAndPort parts = HazelcastInternals.parseAddress(entry, this.defaultPort);
+        if (NUMERIC.matcher(parts.host()).matches()) {
+            return List.of(parts.host() + ":" + parts.port());
         }
-        if (parts.getAddress().contains(":")) {
+        if (parts.host().contains(":")) {
             return List.of(entry);
         }
         try {
-            List<InetAddress> all = List.of(InetAddress.getAllByName(parts.getAddress()));
+            List<InetAddress> all = List.of(InetAddress.getAllByName(parts.host()));
             // A member with two families of addresses listens on only one of them.
             List<InetAddress> sameFamily = all.stream()
                 .filter((address) -> (address instanceof Inet6Address) == this.ipv6)
                 .toList();
             return (sameFamily.isEmpty() ? all : sameFamily).stream()
-                .map((address) -> format(address.getHostAddress(), parts.getPort()))
+                .map((address) -> format(address.getHostAddress(), parts.port()))
                 .toList();
         }
         catch (UnknownHostException ex) {
@@ -89,10 +89,9 @@ public final class ListedMembers extends TcpIpConfig {
     }
 
     private boolean isAt(Address self, String address) {
-        AddressHolder parts = AddressUtil.getAddressHolder(address, this.defaultPort);
+        HostAndPort parts = HazelcastInternals.parseAddress(address, this.defaultPort);
         try {
-            return parts.getPort() == self.getPort()
-                    && InetAddress.ofLiteral(parts.getAddress()).equals(self.getInetAddress());
+            return parts.port() == self.getPort() && InetAddress.ofLiteral(parts.host()).equals(self.getInetAddress());
         }
         catch (IllegalArgumentException | UnknownHostException ex) {
             // a range, which includes other addresses

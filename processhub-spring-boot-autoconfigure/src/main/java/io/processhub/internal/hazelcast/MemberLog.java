@@ -7,12 +7,11 @@ import java.util.logging.LogRecord;
 import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.logging.LogEvent;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.logging.Logger;
 import io.processhub.hazelcast.ClusterSecret;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
@@ -68,16 +67,16 @@ public final class MemberLog implements LogListener {
     private static final List<String> OTHER_CLUSTERS = List.of("members part of different cluster",
             "the target cluster has a different cluster-name");
 
-    private final Node node;
+    private final MemberNode node;
 
     /** Whether this member asks everybody on its machine, and not those it was told. */
     private final boolean meetsOthers;
 
     private final ExpiredHeartbeats expiredHeartbeats;
 
-    private MemberLog(Node node) {
+    private MemberLog(MemberNode node) {
         this.node = node;
-        Config config = node.getConfig();
+        Config config = node.config();
         this.expiredHeartbeats = new ExpiredHeartbeats(HazelcastHeartbeat.of(config).interval());
         this.meetsOthers = config.getAdvancedNetworkConfig().getJoin().getTcpIpConfig() instanceof LocalMembers
                 && !ClusterSecret.isIn(config);
@@ -109,19 +108,15 @@ public final class MemberLog implements LogListener {
     }
 
     /** As soon as the member can log. */
-    static void listenTo(Node node) {
-        if (isQuiet(node.getConfig())) {
-            node.loggingService.addLogListener(Level.WARNING, new MemberLog(node));
+    static void listenTo(MemberNode node) {
+        if (isQuiet(node.config())) {
+            node.addLogListener(Level.WARNING, new MemberLog(node));
         }
     }
 
     @Override
     public void log(LogEvent event) {
         LogRecord line = event.getLogRecord();
-        if (line.getLoggerName().startsWith(MemberContext.class.getName())) {
-            // who joins speaks for Hazelcast
-            line.setLoggerName(TcpIpJoiner.class.getName());
-        }
         if (String.valueOf(line.getMessage()).startsWith(EXPIRED_HEARTBEAT)) {
             if (this.expiredHeartbeats.isPersistent(System.nanoTime())) {
                 EscapingLogger.of(line.getLoggerName())

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.instance.impl.Node;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
@@ -36,25 +36,25 @@ final class PeerMonitor extends MembershipAdapter implements Supplier<List<Strin
     }
 
     /** Called after each attempt to join or to find another cluster. */
-    synchronized void searched(Node node) {
-        if (node.getClusterService().getSize() > 1) {
+    synchronized void searched(MemberNode node) {
+        if (node.clusterSize() > 1) {
             reached();
         }
-        else if (node.getClusterService().isJoined() && !this.reached && !this.warned && !this.peers.isEmpty()) {
+        else if (node.isJoined() && !this.reached && !this.warned && !this.peers.isEmpty()) {
             this.warned = true;
             log.warn(
                     "Member {} has reached none of its peers {}. It forms a cluster of its own and keeps trying. This is"
                             + " expected for the first member to start; otherwise check processhub.cluster.join, DNS, the"
                             + " firewall, and that all members have the same cluster name and secret.{}",
-                    ListedMembers.format(node.getThisAddress().getHost(), node.getThisAddress().getPort()), this.peers,
+                    ListedMembers.format(node.address().getHost(), node.address().getPort()), this.peers,
                     isOnLoopback(node) ? " It listens on loopback, which other machines cannot reach:"
                             + " see processhub.cluster.bind-address." : "");
         }
     }
 
-    private static boolean isOnLoopback(Node node) {
+    private static boolean isOnLoopback(MemberNode node) {
         try {
-            return node.getThisAddress().getInetAddress().isLoopbackAddress();
+            return node.address().getInetAddress().isLoopbackAddress();
         }
         catch (UnknownHostException ex) {
             return false;

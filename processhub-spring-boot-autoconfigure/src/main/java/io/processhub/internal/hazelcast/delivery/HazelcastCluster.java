@@ -14,10 +14,8 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
-import com.hazelcast.internal.util.ConcurrencyUtil;
+import io.processhub.internal.hazelcast.bridge.Delivery;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -39,7 +37,7 @@ public final class HazelcastCluster implements Cluster {
 
     private static final Logger log = EscapingLogger.of(HazelcastCluster.class);
 
-    private final HazelcastInstanceProxy hazelcast;
+    private final HazelcastInstance hazelcast;
 
     private final String hubId;
 
@@ -52,12 +50,12 @@ public final class HazelcastCluster implements Cluster {
      * @throws IllegalArgumentException if the instance is not a member but a client
      */
     public HazelcastCluster(HazelcastInstance hazelcast, String hubId) {
-        if (!(hazelcast instanceof HazelcastInstanceProxy member)) {
+        if (!MemberNode.isMember(hazelcast)) {
             throw new IllegalArgumentException(
                     "Hazelcast instance '" + hazelcast.getName() + "': " + hazelcast.getClass().getName()
                             + " (expected: a member, as Hazelcast.newHazelcastInstance makes it)");
         }
-        this.hazelcast = member;
+        this.hazelcast = hazelcast;
         this.hubId = hubId;
     }
 
@@ -168,7 +166,7 @@ public final class HazelcastCluster implements Cluster {
     public void remove(String node) {
         Member member = member(node);
         if (member != null) {
-            here().getClusterService().suspectMember(member, "too few of the others hear it", true);
+            MemberNode.of(this.hazelcast).suspect(member, "too few of the others hear it");
         }
     }
 
@@ -214,13 +212,7 @@ public final class HazelcastCluster implements Cluster {
             if (member == null) {
                 throw new IllegalStateException("not in the cluster");
             }
-            here().getNodeEngine()
-                .getOperationService()
-                .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery, member.getAddress())
-                // also from threads that tell of an answer, which begin the next delivery
-                .setAsync()
-                .<Boolean>invoke()
-                .whenCompleteAsync((heard, failure) -> complete(answer, heard, failure), ConcurrencyUtil.CALLER_RUNS);
+            MemberNode.of(this.hazelcast).send(delivery, member, (heard, failure) -> complete(answer, heard, failure));
         }
         catch (RuntimeException ex) {
             answer.completeExceptionally(ex);
@@ -236,14 +228,9 @@ public final class HazelcastCluster implements Cluster {
         }
     }
 
-    /** What Hazelcast's public interfaces do not offer. */
-    private Node here() {
-        return this.hazelcast.getOriginal().node;
-    }
-
     private @Nullable Member member(String node) {
         try {
-            return here().getClusterService().getMember(UUID.fromString(node));
+            return MemberNode.of(this.hazelcast).member(UUID.fromString(node));
         }
         catch (IllegalArgumentException ex) {
             return null;

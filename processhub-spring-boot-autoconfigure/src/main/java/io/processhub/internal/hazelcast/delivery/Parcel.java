@@ -1,11 +1,12 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /** A message on its way, which becomes bytes once, however many nodes it goes to. */
-final class Parcel {
+final class Parcel implements Delivery.Payload {
 
     private final Message message;
 
@@ -23,7 +24,8 @@ final class Parcel {
         return this.message == message;
     }
 
-    synchronized byte[] bytes() {
+    @Override
+    public synchronized byte[] bytes() {
         if (this.bytes == null) {
             this.bytes = Wire.bytes(Message.class, this.message);
         }

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import io.processhub.ChildRecord;
+import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
@@ -63,26 +63,17 @@ public final class HazelcastRegistryMap implements RegistryMap {
         GatheredRows answer = new GatheredRows(commands.stream().map(RegistryCommand::key).toList(), positions.size(),
                 this.timeLimit);
         try {
-            MapProxyImpl<?, ?> map = (MapProxyImpl<?, ?>) this.hazelcast.getMap(this.name);
+            IMap<?, ?> map = this.hazelcast.getMap(this.name);
             RefusedWrites refused = RefusedWrites.of(this.hazelcast);
             positions.forEach((bucket, at) -> refused.tryAgain(answer,
-                    () -> submit(map, bucket, new RegistryEntryProcessor(at.stream().map(commands::get).toList())),
+                    () -> MapOperations.submit(map, bucket,
+                            new RegistryEntryProcessor(at.stream().map(commands::get).toList())),
                     (rows, failure) -> answer.gather(at, rows, failure)));
         }
         catch (RuntimeException ex) {
             answer.completeExceptionally(ex);
         }
         return answer;
-    }
-
-    /**
-     * As {@link IMap#submitToKey} does, which on one or two processors starts a platform
-     * thread for each answer: moves of children would take twice as long.
-     */
-    private static CompletionStage<RowList> submit(MapProxyImpl<?, ?> map, int bucket,
-            RegistryEntryProcessor commands) {
-        return map.executeOnKeyInternal(bucket, commands)
-            .thenApplyAsync((rows) -> map.getNodeEngine().<RowList>toObject(rows), Thread::startVirtualThread);
     }
 
     @Override

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
-import com.hazelcast.internal.util.ThreadUtil;
 import com.hazelcast.map.MapStore;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
@@ -55,7 +55,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
      */
     @Override
     public @Nullable StateEntry load(StateKey key) {
-        if (ThreadUtil.isRunningOnPartitionThread()) {
+        if (HazelcastInternals.isPartitionThread()) {
             return null;
         }
         try {

@@ -17,6 +17,7 @@ import com.hazelcast.version.MemberVersion;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.internal.hazelcast.Members;
+import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import org.junit.jupiter.api.AfterEach;

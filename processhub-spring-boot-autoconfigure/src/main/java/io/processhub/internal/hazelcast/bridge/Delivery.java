@@ -1,4 +1,4 @@
-package io.processhub.internal.hazelcast.delivery;
+package io.processhub.internal.hazelcast.bridge;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     private boolean urgent;
 
-    private List<Parcel> sent = List.of();
+    private List<? extends Payload> sent = List.of();
 
     private final List<Message> received = new ArrayList<>();
 
@@ -49,14 +49,14 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
      * Delivery to the hub of that name on any node.
      * @param urgent whether it overtakes what else is on its way to that node
      */
-    public Delivery(String hubId, boolean urgent, List<Parcel> sent) {
+    public Delivery(String hubId, boolean urgent, List<? extends Payload> sent) {
         this.hubId = hubId;
         this.urgent = urgent;
         this.sent = sent;
     }
 
     /** Where a hub's listener is found in the user context of its Hazelcast instance. */
-    static String address(String hubId) {
+    public static String address(String hubId) {
         return "processhub.hub." + hubId;
     }
 
@@ -99,7 +99,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
         List<byte[]> messages = new ArrayList<>(this.sent.size());
-        this.sent.forEach((parcel) -> messages.add(parcel.bytes()));
+        this.sent.forEach((payload) -> messages.add(payload.bytes()));
         Wire.write(out, new Content(this.hubId, this.urgent, messages));
     }
 
@@ -123,6 +123,13 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
                         ex.getMessage());
             }
         }
+    }
+
+    /** A message that is serialized when the delivery is written. */
+    public interface Payload {
+
+        byte[] bytes();
+
     }
 
 }

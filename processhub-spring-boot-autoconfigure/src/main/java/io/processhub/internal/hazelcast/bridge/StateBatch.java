@@ -1,8 +1,9 @@
-package io.processhub.internal.hazelcast.map;
+package io.processhub.internal.hazelcast.bridge;
 
 import java.util.Set;
 
 import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import io.processhub.internal.hazelcast.wire.WireType;
 
@@ -16,7 +17,7 @@ public final class StateBatch extends MultipleEntryOperation {
     public StateBatch() {
     }
 
-    public StateBatch(String map, Set<Data> keys, StateEntryProcessor commands) {
+    StateBatch(String map, Set<Data> keys, EntryProcessor<?, ?, ?> commands) {
         super(map, keys, commands);
     }
 

@@ -1,0 +1,73 @@
+package io.processhub.internal.hazelcast.bridge;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.map.EntryProcessor;
+import com.hazelcast.map.IMap;
+import com.hazelcast.map.impl.MapEntries;
+import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.proxy.MapProxyImpl;
+import com.hazelcast.spi.impl.NodeEngine;
+
+/**
+ * Runs entry processors without blocking. Every stage that follows a Hazelcast future
+ * names its executor, because on one or two processors the default executor starts a
+ * platform thread each time. That would double the time that migrations take.
+ */
+public final class MapOperations {
+
+    private MapOperations() {
+    }
+
+    /** Process one entry, like {@link IMap#submitToKey}. */
+    public static <R> CompletionStage<R> submit(IMap<?, ?> map, Object key, EntryProcessor<?, ?, R> processor) {
+        MapProxyImpl<?, ?> proxy = (MapProxyImpl<?, ?>) map;
+        return proxy.executeOnKeyInternal(key, processor)
+            .thenApplyAsync((result) -> proxy.getNodeEngine().<R>toObject(result), Thread::startVirtualThread);
+    }
+
+    /**
+     * Process many entries with one operation per partition, and wait for the backups.
+     * @param commands at most one for each key
+     * @param processor creates the processor for the commands of one partition
+     * @param results receives the result for each key, possibly from several threads
+     */
+    public static <C, K, R> CompletionStage<Void> submitAll(IMap<?, ?> map, List<C> commands, Function<C, K> keyOf,
+            Function<List<C>, EntryProcessor<K, ?, R>> processor, BiConsumer<K, R> results) {
+        NodeEngine node = ((MapProxyImpl<?, ?>) map).getNodeEngine();
+        Map<Integer, Map<Data, C>> partitions = new HashMap<>();
+        for (C command : commands) {
+            Data key = node.toData(keyOf.apply(command));
+            partitions.computeIfAbsent(node.getPartitionService().getPartitionId(key), (id) -> new HashMap<>())
+                .put(key, command);
+        }
+        return CompletableFuture.allOf(partitions.entrySet().stream().map((partition) -> {
+            Map<Data, C> batch = partition.getValue();
+            return invoke(node, partition.getKey(),
+                    new StateBatch(map.getName(), batch.keySet(), processor.apply(List.copyOf(batch.values()))),
+                    results);
+        }).toArray(CompletableFuture[]::new));
+    }
+
+    private static <K, R> CompletableFuture<Void> invoke(NodeEngine node, int partition, StateBatch batch,
+            BiConsumer<K, R> results) {
+        return node.getOperationService()
+            .createInvocationBuilder(MapService.SERVICE_NAME, batch, partition)
+            // Allows calls from response threads, which send the next batch.
+            .setAsync()
+            .<MapEntries>invoke()
+            .thenAcceptAsync((entries) -> {
+                for (Map.Entry<Data, Data> entry : entries.entries()) {
+                    results.accept(node.<K>toObject(entry.getKey()), node.<R>toObject(entry.getValue()));
+                }
+            }, Thread::startVirtualThread);
+    }
+
+}

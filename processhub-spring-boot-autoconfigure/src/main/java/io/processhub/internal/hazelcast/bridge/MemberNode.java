@@ -1,0 +1,154 @@
+package io.processhub.internal.hazelcast.bridge;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import java.util.logging.Level;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ConfigAccessor;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
+import com.hazelcast.internal.nio.Connection;
+import com.hazelcast.internal.nio.ConnectionListener;
+import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.internal.util.ConcurrencyUtil;
+import com.hazelcast.logging.LogListener;
+import org.jspecify.annotations.Nullable;
+
+/** The local Hazelcast member, which may still be starting. */
+public final class MemberNode {
+
+    private final Node node;
+
+    MemberNode(Node node) {
+        this.node = node;
+    }
+
+    /** Return whether {@link #of} supports the instance. It does not support clients. */
+    public static boolean isMember(HazelcastInstance instance) {
+        return instance instanceof HazelcastInstanceProxy;
+    }
+
+    /**
+     * Return the node of a member.
+     * @throws HazelcastInstanceNotActiveException if the member has shut down
+     */
+    public static MemberNode of(HazelcastInstance member) {
+        return new MemberNode(((HazelcastInstanceProxy) member).getOriginal().node);
+    }
+
+    public Config config() {
+        return this.node.getConfig();
+    }
+
+    /** Return the join settings of the network configuration that is in effect. */
+    public JoinConfig joinConfig() {
+        return ConfigAccessor.getActiveMemberNetworkConfig(config()).getJoin();
+    }
+
+    public Address address() {
+        return this.node.getThisAddress();
+    }
+
+    /** Return whether the member has not begun to shut down. */
+    public boolean isRunning() {
+        return this.node.isRunning();
+    }
+
+    /** Return whether the member has joined a cluster or formed its own. */
+    public boolean isJoined() {
+        return this.node.getClusterService().isJoined();
+    }
+
+    public int clusterSize() {
+        return this.node.getClusterService().getSize();
+    }
+
+    public boolean hasMember(Address address) {
+        return this.node.getClusterService().getMember(address) != null;
+    }
+
+    public @Nullable Member member(UUID id) {
+        return this.node.getClusterService().getMember(id);
+    }
+
+    /** Treat a member as failed without waiting for the heartbeat timeout. */
+    public void suspect(Member member, String reason) {
+        this.node.getClusterService().suspectMember(member, reason, true);
+    }
+
+    /**
+     * Send messages to a member. The callback runs on the thread that completes the call.
+     */
+    public void send(Delivery delivery, Member target, BiConsumer<Boolean, @Nullable Throwable> callback) {
+        this.node.getNodeEngine()
+            .getOperationService()
+            .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery, target.getAddress())
+            // Allows calls from response threads, which start the next delivery.
+            .setAsync()
+            .<Boolean>invoke()
+            .whenCompleteAsync(callback, ConcurrencyUtil.CALLER_RUNS);
+    }
+
+    /** Return the addresses of the members that have a connection to this member. */
+    public List<Address> connectedAddresses() {
+        return this.node.getServer()
+            .getConnectionManager(EndpointQualifier.MEMBER)
+            .getConnections()
+            .stream()
+            .map(Connection::getRemoteAddress)
+            .filter(Objects::nonNull)
+            .toList();
+    }
+
+    /** Close the open connections whose remote port matches. */
+    public void closeConnections(IntPredicate ports, String reason) {
+        this.node.getServer().getConnections().forEach((connection) -> close(connection, ports, reason));
+    }
+
+    /** From now on, close each new connection whose remote port matches. */
+    public void closeNewConnections(IntPredicate ports, String reason) {
+        this.node.getServer().addConnectionListener(new ConnectionListener<ServerConnection>() {
+
+            @Override
+            public void connectionAdded(ServerConnection connection) {
+                close(connection, ports, reason);
+            }
+
+            @Override
+            public void connectionRemoved(ServerConnection connection) {
+            }
+
+        });
+    }
+
+    private static void close(ServerConnection connection, IntPredicate ports, String reason) {
+        if (connection.getRemoteAddress() != null && ports.test(connection.getRemoteAddress().getPort())) {
+            connection.close(reason, null);
+        }
+    }
+
+    /**
+     * Listen to the log. Messages of our joiners appear under Hazelcast's logger name.
+     */
+    public void addLogListener(Level level, LogListener listener) {
+        this.node.loggingService.addLogListener(level, (event) -> {
+            if (event.getLogRecord().getLoggerName().startsWith(MemberLauncher.class.getName())) {
+                event.getLogRecord().setLoggerName(TcpIpJoiner.class.getName());
+            }
+            listener.log(event);
+        });
+    }
+
+}

@@ -1,0 +1,28 @@
+/**
+ * Every use of Hazelcast's non-public classes. Hazelcast may change those in any release,
+ * so check this package first when upgrading. An architecture test keeps them out of all
+ * other packages.
+ *
+ * <ul>
+ * <li>{@link Delivery} is a Hazelcast {@code Operation}. The public executor service
+ * wakes one more thread on each side, which doubles the round-trip time.</li>
+ * <li>{@link MemberNode} wraps {@code Node}. The public API cannot invoke an operation,
+ * remove an unresponsive member, list or close connections, or inspect a member and
+ * listen to its log before it has joined.</li>
+ * <li>{@link MemberLauncher} replaces the joiners, because the public API cannot filter
+ * the addresses that a member tries to join or report the outcome of a search. It also
+ * installs the test kit's socket interceptor, which the Community edition would
+ * ignore.</li>
+ * <li>{@link MapOperations} and {@link StateBatch} run entry processors. The public API
+ * does not wait for the backups of a batch, and on one or two processors it starts a
+ * platform thread for each response.</li>
+ * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
+ * <li>{@link HazelcastInternals} reads Hazelcast's version, parses addresses as Hazelcast
+ * does, and recognizes partition threads. There is no public equivalent that works before
+ * a member has started or inside a map store.</li>
+ * </ul>
+ */
+@NullMarked
+package io.processhub.internal.hazelcast.bridge;
+
+import org.jspecify.annotations.NullMarked;
