@@ -24,56 +24,57 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- The jars depend only on the sources. -->
+    <!-- A fixed timestamp makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
     <spring-boot.version>4.1.2</spring-boot.version>
     <spring-cloud.version>2025.1.2</spring-cloud.version>
-    <!-- As micrometer-tracing has it. -->
+    <!-- The version that micrometer-tracing uses. -->
     <context-propagation.version>1.2.1</context-propagation.version>
-    <!-- What the library is compiled against, and what builds without Boot's dependency management get. Lowering it would keep
-         their members out of running clusters. The profile boot-hazelcast selects the version that Boot manages. -->
+    <!-- The version that the library is compiled against, and that applications without Boot's dependency management get.
+         Lowering it would prevent their new members from joining running clusters. The boot-hazelcast profile selects the version
+         that Boot manages. -->
     <hazelcast.version>5.7.0</hazelcast.version>
     <archunit.version>1.5.0</archunit.version>
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- At home the sources are formatted; the profile "ci" makes it a check. -->
+    <!-- Local builds format the sources. The "ci" profile only validates the formatting. -->
     <format.goal>apply</format.goal>
-    <!-- Error Prone takes two thirds of the time to compile. At home it looks for errors and nullness in main sources; the
-         profile "ci" adds its warnings, and the tests. -->
+    <!-- Error Prone takes two thirds of the compile time, so local builds only check main sources for errors and nullness. The
+         "ci" profile also enables its warnings and checks the tests. -->
     <error-prone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(generated-sources|src/test)/.*</error-prone.scope>
-    <!-- So that -DskipTests skips the tests with separate JVMs, too. -->
+    <!-- Makes -DskipTests skip the integration tests as well. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- Tests tagged "long" take more time or processes than each build has; .ci/long runs them. The fault suite, tagged "root",
-         changes the network of the machine; .ci/run installs what it needs, and runs it. -->
+    <!-- Tests tagged "long" need too much time or too many processes for every build; .ci/long runs them. The fault suite, tagged
+         "root", changes the machine's network configuration; .ci/run installs its prerequisites and runs it. -->
     <excludedGroups>long,root</excludedGroups>
-    <!-- Only the sample runs, so that spring-boot:run works from the root. -->
+    <!-- Skipped in every module except the sample, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
-    <!-- What tests print goes to target/*-reports/*-output.txt; set to false to see it on the console. -->
+    <!-- Test output goes to target/*-reports/*-output.txt. Set to false to see it on the console. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
-    <!-- What Hazelcast wants to see of the JDK; without it, it starts with a warning. And a JVM without memory ends: it would
-         hang, while its children run nowhere. -->
+    <!-- Opens the JDK internals that Hazelcast uses; otherwise it logs a warning at startup. The JVM also exits on
+         OutOfMemoryError, because it would otherwise hang while its children run nowhere. -->
     <hazelcast.add-opens>java.base/java.lang java.base/sun.nio.ch java.management/sun.management jdk.management/com.sun.management.internal</hazelcast.add-opens>
     <hazelcast.add-exports>java.base/jdk.internal.ref</hazelcast.add-exports>
     <processhub.jvm-flags>
       --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
       --sun-misc-unsafe-memory-access=allow -XX:+ExitOnOutOfMemoryError
     </processhub.jvm-flags>
-    <!-- The second compiler would take half of all time, for code that runs for seconds; and Hazelcast would take two fifths of
-         the rest to move its usual 271 partitions whenever a member comes or goes. What one JVM compiles for many tests does not
-         fit into the first compiler's usual cache, and the heap is not to be collected each time that classes need more room.
-         Huge pages, which only Linux has, save some per cent more. -->
+    <!-- Flags that speed up the tests. C2 is disabled because it would take half of the total time for code that runs only for
+         seconds. Hazelcast uses fewer partitions, because migrating the default 271 on every membership change would take 40% of
+         the remaining time. The code cache is enlarged because one JVM runs many tests, and the metaspace is presized to avoid a
+         garbage collection whenever it grows. Huge pages (Linux only) save a few more percent. -->
     <processhub.tests.jvm-flags>${processhub.jvm-flags} -Xmx2g -Xmn400m -XX:MetaspaceSize=256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -Dhazelcast.partition.count=31 -Dhazelcast.metrics.enabled=false ${processhub.tests.more-jvm-flags}</processhub.tests.jvm-flags>
     <processhub.tests.more-jvm-flags/>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's list, which names an older Hazelcast. -->
+      <!-- Declared before Boot's BOM, which manages an older Hazelcast version. -->
       <dependency>
         <groupId>com.hazelcast</groupId>
         <artifactId>hazelcast</artifactId>
@@ -92,7 +93,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- After Boot's list, which names newer versions of what both name. -->
+      <!-- Imported after Boot's BOM, so that Boot's newer versions win where both manage a dependency. -->
       <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-dependencies</artifactId>
@@ -171,7 +172,7 @@
           <artifactId>maven-site-plugin</artifactId>
           <version>3.21.0</version>
         </plugin>
-        <!-- -Dprocesshub.seed and -Dprocesshub.long on Maven's command line reach the tests as they are. -->
+        <!-- -Dprocesshub.seed and -Dprocesshub.long are passed from Maven's command line to the tests unchanged. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -193,7 +194,7 @@
             <includes>
               <include>**/*IT.java</include>
             </includes>
-            <!-- Classes, not the jar: an application's own jar keeps its classes where tests cannot see them. -->
+            <!-- Use the class files, because tests cannot load classes from a repackaged Spring Boot jar. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -215,23 +216,24 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Nothing here is written by Java serialisation; dependencies may refer to annotations that are absent. -->
+              <!-- The project does not use Java serialization, and dependencies may refer to annotations that are not on the
+                   class path. -->
               <arg>-Xlint:all,-processing,-classfile,-serial</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <!-- All checks of Error Prone that are on by default, but for these, which contradict how we write:
-                - ReferenceEquality: "is it still the same one?" is asked on purpose
-                - FutureReturnValueIgnored: whoever only posts waits for no answer
-                - ArrayRecordComponent: records that carry bytes are not compared
-                - EnumOrdinal: members tell each other the number of a constant
-                - ImmutableEnumChecker: nothing marks strategies and functions as immutable
-                - JdkObsolete, NonApiType: SortedSet and LinkedHashMap say that the order matters
-                - StringSplitter: that empty parts at the end are dropped is welcome
-                - MissingOverride: examples are as short as in the documents
-                - the last six are matters of taste, and the formatter has its own. -->
+              <!-- All default Error Prone checks are enabled except these, which conflict with the project's conventions:
+                   - ReferenceEquality: identity comparisons are intentional
+                   - FutureReturnValueIgnored: fire-and-forget calls do not wait for a result
+                   - ArrayRecordComponent: records that hold byte arrays are never compared
+                   - EnumOrdinal: the wire format uses ordinals
+                   - ImmutableEnumChecker: strategies and functions are not annotated as immutable
+                   - JdkObsolete, NonApiType: SortedSet and LinkedHashMap document that the order matters
+                   - StringSplitter: dropping trailing empty strings is intended
+                   - MissingOverride: examples are kept as short as they appear in the documentation
+                   - the last six concern style, which is left to the formatter -->
               <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF ${error-prone.scope} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              <!-- It runs for a minute: the second compiler would take longer than it saves. -->
+              <!-- The compiler runs for only a minute, so C2 would cost more time than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
               <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
@@ -271,7 +273,7 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on any JDK from 17; this finds one that can compile and test. -->
+      <!-- Maven can run on JDK 17 or later. This plugin selects a JDK that can compile and test the project. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -301,7 +303,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Known to the root too, so that "spring-boot:run" is understood there. -->
+      <!-- Declared in the root project so that "spring-boot:run" resolves there. -->
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
@@ -310,7 +312,7 @@
   </build>
 
   <profiles>
-    <!-- Measured by benchmarks/run only. -->
+    <!-- Activated only by benchmarks/run. -->
     <profile>
       <id>benchmarks</id>
       <modules>

@@ -7,17 +7,17 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
-  <!-- Built by ./run only (profile "benchmarks" of the parent): no build waits for it. -->
+  <!-- Not part of the default build. ./run enables it with the parent's "benchmarks" profile. -->
   <artifactId>benchmarks</artifactId>
   <name>benchmarks</name>
-  <description>What ProcessHub costs: whole clusters of JVMs, and single operations.</description>
+  <description>Cluster benchmarks and microbenchmarks for ProcessHub.</description>
 
   <properties>
     <jmh.version>1.37</jmh.version>
-    <!-- What ProcessHub is compared with. -->
+    <!-- The systems that ProcessHub is compared with. -->
     <pekko.version>1.7.0</pekko.version>
     <ignite.version>2.18.0</ignite.version>
-    <!-- What to measure; see ./run. -->
+    <!-- The benchmark and its options; see ./run. -->
     <benchmarks.arguments>help</benchmarks.arguments>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -28,7 +28,7 @@
       <groupId>io.processhub</groupId>
       <artifactId>processhub-spring-boot-starter</artifactId>
     </dependency>
-    <!-- The database that says who of the members counts. -->
+    <!-- The arbiter for the database strategy. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
@@ -69,7 +69,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- What ./run starts: on the JDK that Maven's toolchains found, which need not be Maven's own. -->
+      <!-- Runs the benchmarks for ./run, on the toolchain JDK, which may differ from the JDK that runs Maven. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -9,14 +9,14 @@
 
   <artifactId>processhub-spring-boot-autoconfigure</artifactId>
   <name>processhub-spring-boot-autoconfigure</name>
-  <description>ProcessHub itself, with its auto-configuration.</description>
+  <description>The ProcessHub library and its Spring Boot auto-configuration.</description>
 
   <properties>
-    <!-- It would stay behind, with half a gigabyte. -->
+    <!-- The daemon would outlive the build and hold on to 500 MB of memory. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <!-- Takes a third of the time if nothing has changed. -->
+    <!-- Cuts the Kotlin compile time to a third if nothing has changed. -->
     <kotlin.compiler.incremental>true</kotlin.compiler.incremental>
-    <!-- Most tests await leases and members more than they compute. -->
+    <!-- Most tests spend more time waiting for leases and members than computing. -->
     <forkCount>5</forkCount>
   </properties>
 
@@ -42,7 +42,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
-    <!-- What applications may have or not. -->
+    <!-- Optional integrations. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-hazelcast</artifactId>
@@ -104,7 +104,7 @@
       <artifactId>spring-cloud-loadbalancer</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- To tell Eureka's client something; all that it needs itself, it has from its own starter. -->
+    <!-- Used to update the Eureka registration. Its transitive dependencies come from the application's Eureka starter. -->
     <dependency>
       <groupId>com.netflix.eureka</groupId>
       <artifactId>eureka-client</artifactId>
@@ -116,13 +116,13 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The headers of a request, in the load balancer's words. -->
+    <!-- The load balancer exposes request headers as spring-web types. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Answers to those who send the endpoint what is no JSON. -->
+    <!-- For error responses to endpoint requests with malformed JSON. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-webmvc</artifactId>
@@ -134,7 +134,7 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- What the tests of applications have: for io.processhub.test. -->
+    <!-- For io.processhub.test. Applications already have these as test dependencies. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
@@ -151,7 +151,7 @@
       <artifactId>spring-boot-starter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Operators look at real members over HTTP, and Prometheus scrapes them. -->
+    <!-- For tests that call the actuator endpoints of real members over HTTP, including Prometheus scrapes. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>
@@ -167,7 +167,7 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A call from one member to another is one trace. -->
+    <!-- For testing that a call between members produces a single trace. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-brave</artifactId>
@@ -198,13 +198,13 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Values of Kotlin's classes travel if the application has this. -->
+    <!-- For testing the serialization of Kotlin classes, which requires this module in the application. -->
     <dependency>
       <groupId>tools.jackson.module</groupId>
       <artifactId>jackson-module-kotlin</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Durable children are tested with each database; servers of PostgreSQL and MariaDB come from .ci/tools. -->
+    <!-- Durability is tested against each database. .ci/tools installs the PostgreSQL and MariaDB servers. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -225,13 +225,13 @@
       <artifactId>mysql-connector-j</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- An example of the documentation uses it; its auto-configuration would concern all other tests. -->
+    <!-- Used by a documentation example. Its auto-configuration is left out because it would affect all other tests. -->
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Several Hazelcast members in one JVM over a network that can be cut; its classes refer to JUnit 4. -->
+    <!-- Runs several Hazelcast members in one JVM on a mock network that can be partitioned. Its classes depend on JUnit 4. -->
     <dependency>
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
@@ -273,7 +273,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- It tells those with an old JVM that theirs is too old, so these have to be able to read it. -->
+          <!-- The check that reports an unsupported Java version must itself load on older JVMs. -->
           <execution>
             <id>for-old-jvms</id>
             <phase>process-classes</phase>
@@ -290,7 +290,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A few classes for the tests, before those of Java. -->
+      <!-- Compiles a few Kotlin test classes before the Java tests. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
@@ -322,7 +322,8 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Only where they are installed or deployed: tests need neither. Maven would install before it makes them. -->
+      <!-- Built only for install and deploy, because tests need neither jar. Without explicit ordering, Maven would install
+           before building them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
@@ -371,8 +372,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The same order on every machine, in which the simulation computes while the slowest tests of real members wait.
-           Methods keep JUnit's order. -->
+      <!-- Runs test classes in the same order on every machine, so that the CPU-bound simulation overlaps with the slowest
+           cluster tests, which mostly wait. Methods keep JUnit's default order. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

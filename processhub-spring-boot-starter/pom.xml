@@ -9,7 +9,7 @@
 
   <artifactId>processhub-spring-boot-starter</artifactId>
   <name>processhub-spring-boot-starter</name>
-  <description>What an application adds to use ProcessHub: dependencies only.</description>
+  <description>Starter for using ProcessHub in a Spring Boot application.</description>
 
   <dependencies>
     <dependency>
@@ -29,19 +29,20 @@
       <artifactId>hazelcast</artifactId>
     </dependency>
 
-    <!-- Members that find each other through a real Eureka server. Here, as its client would register every other test. -->
+    <!-- Discovery through a real Eureka server is tested in this module, because elsewhere the Eureka client would register every
+         other test. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-netflix-eureka-server</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What its client calls the server by. -->
+    <!-- The HTTP client that the Eureka client uses. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-restclient</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Applications that cache by JSR 107, of which Hazelcast has an implementation too. -->
+    <!-- For testing applications that use JCache (JSR 107), which Hazelcast also implements. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-cache</artifactId>
@@ -52,7 +53,7 @@
       <artifactId>cache-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Applications that make the tables for durable children themselves. -->
+    <!-- For testing applications that create the durability tables themselves. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-flyway</artifactId>
@@ -63,7 +64,7 @@
       <artifactId>spring-boot-liquibase</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The last one under an open-source licence. -->
+    <!-- The last version under an open-source license. -->
     <dependency>
       <groupId>org.liquibase</groupId>
       <artifactId>liquibase-core</artifactId>

@@ -12,12 +12,12 @@
   <description>An uptime monitor: one child for each monitored URL.</description>
 
   <properties>
-    <!-- Part of file names. -->
+    <!-- The timestamp is used in file names. -->
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <spring-boot.run.skip>false</spring-boot.run.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The faults that FaultSuiteIT plays, and to clusters of which partition-tolerance strategies; .ci/long plays all. -->
+    <!-- The scenarios and partition tolerance strategies that FaultSuiteIT runs. .ci/long runs all of them. -->
     <faults.form>brief</faults.form>
     <faults.strategies>majority-quorum</faults.strategies>
     <faults.only/>
@@ -36,13 +36,13 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
-    <!-- Reads the CSV files of those who import monitors. -->
+    <!-- Parses imported CSV files. -->
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
       <version>4.4.0</version>
     </dependency>
-    <!-- For members that find each other through a registry, and calls of the member that runs a monitor: profile discovery. -->
+    <!-- For the discovery profile: finding members through a service registry, and routing requests to a monitor's member. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
@@ -51,7 +51,7 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
     </dependency>
-    <!-- For results in a database, if there is one: sample.database. -->
+    <!-- For the optional result database (sample.database). -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
@@ -73,7 +73,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- Reads what the dashboard in docs shows. -->
+    <!-- For testing the metrics that the Grafana dashboard in docs uses. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
@@ -112,7 +112,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Some tests wait for a quorum, but the first start of the application in a JVM takes as long as most others together. -->
+          <!-- Some tests wait for a quorum, which favors more forks, but the first application start in each JVM takes as long as
+               most other starts combined. -->
           <forkCount>3</forkCount>
         </configuration>
       </plugin>
@@ -147,7 +148,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- For tests that start members as processes of their own. -->
+            <!-- For tests that start members as separate processes. -->
             <sample.jar>${project.build.directory}/${project.build.finalName}.jar</sample.jar>
             <build.started>${maven.build.timestamp}</build.started>
             <faults.form>${faults.form}</faults.form>
@@ -160,8 +161,8 @@
   </build>
 
   <profiles>
-    <!-- Clusters wait more than they compute, so several run at a time; the fault suite measures times and runs by itself. One
-         test that is asked for by its name runs like all others. -->
+    <!-- Cluster tests mostly wait, so several run in parallel. The fault suite measures times and therefore runs alone. This
+         profile is inactive when -Dit.test selects a test. -->
     <profile>
       <id>faults-apart</id>
       <activation>
@@ -203,7 +204,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Every fault instead of a few. -->
+    <!-- Runs the full fault suite instead of the short one. -->
     <profile>
       <id>faults</id>
       <properties>

@@ -1,8 +1,8 @@
-# What Prometheus reads in incidents, a value a minute, and which alerts fire: promtool test rules docs/deploy/alerts-test.yaml
+# Tests which alerts fire in simulated incidents, with one sample per minute. Run: promtool test rules docs/deploy/alerts-test.yaml
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: four members are cut into two and two, and meet again
+  - name: four members are partitioned two against two, and the partition heals
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '4+0x4 2+0x9 4+0x5'}
@@ -18,7 +18,7 @@ tests:
           - {labels: '{alertname="ProcessHubSplit"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 18m
-  - name: each of two members is alone
+  - name: each of two members is isolated
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '2+0x4 1+0x9'}
@@ -52,7 +52,7 @@ tests:
           - {labels: '{alertname="ProcessHubNextLossStopsAll"}', value: 1}
           - {labels: '{alertname="ProcessHubNoQuorum"}', value: 1}
           - {labels: '{alertname="ProcessHubSplit"}', value: 1}
-  - name: all hubs are drained on purpose, one after the other
+  - name: all hubs are drained deliberately, one after the other
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '3+0x4 2+0x1 1+0x1 NaN NaN NaN NaN NaN'}
@@ -66,7 +66,7 @@ tests:
         eval_time: 6m
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 13m
-  - name: one of three members has crashed, and does not come back for two days
+  - name: one of three members has crashed, and stays down for two days
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '3+0x4 2+0x2880 3+0x4'}
@@ -89,7 +89,7 @@ tests:
           - {labels: '{alertname="ProcessHubNextLossStopsAll"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2889m
-  - name: there is one member, and it is all there should be
+  - name: the cluster is meant to have a single member
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '1+0x20'}
@@ -98,7 +98,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
-  - name: one of five members has left in order
+  - name: one of five members has left gracefully
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '5+0x4 4+0x20'}
@@ -116,7 +116,7 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
-  - name: a database has the casting vote, and one of two members has crashed
+  - name: a database is the arbiter, and one of two members has crashed
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '2+0x4 1+0x20'}
@@ -132,7 +132,7 @@ tests:
         eval_time: 4m
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
-  - name: the database that has the casting vote is away for some minutes
+  - name: the arbiter database is unreachable for a few minutes
     interval: 1m
     input_series:
       - {series: 'processhub_members{job="feeds", hub="default", instance="a"}', values: '2+0x25'}
@@ -152,7 +152,7 @@ tests:
           - {labels: '{alertname="ProcessHubArbiterAway"}', value: 2}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 16m
-  - name: where all replicas are active, one is parked for some minutes
+  - name: one of several active replicas is parked for a few minutes
     interval: 1m
     input_series:
       - {series: 'processhub_registry_size{job="feeds", hub="default", instance="a"}', values: '10+0x30'}
@@ -198,7 +198,7 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="ProcessHubChildrenDown"}', value: 1}
-  - name: a child that was stopped does not end, also when its member is drained
+  - name: a child that was stopped does not exit, even when its member is drained
     interval: 1m
     input_series:
       - {series: 'processhub_registry_size{job="feeds", hub="default", instance="a"}', values: '10+0x2 9+0x12'}
@@ -234,7 +234,7 @@ tests:
         eval_time: 6m
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 12m
-  - name: checkpoints fail for long
+  - name: checkpoints keep failing
     interval: 1m
     input_series:
       - {series: 'processhub_checkpoints_total{job="feeds", hub="default", instance="a", outcome="failed"}', values: '0+0x4 3+3x20'}
@@ -245,7 +245,7 @@ tests:
         eval_time: 18m
         exp_samples:
           - {labels: '{alertname="ProcessHubStateNotKept"}', value: 1}
-  - name: a hub is slow for some minutes
+  - name: a hub is slow for a few minutes
     interval: 1m
     input_series:
       - {series: 'processhub_loop_lag_seconds{job="feeds", hub="default", instance="a"}', values: '0.01+0x4 0.5+0x9'}

@@ -1,6 +1,6 @@
-# Members that find each other through Spring Cloud's DiscoveryClient. Here it is the simple one, whose registry is this
-# list; with Eureka or Consul there is no list, and the hub tells the registry its port itself. Start up to three with
-# --spring.profiles.active=discovery --sample.instance=1 (2, 3): each has its ports from the list.
+# Members find each other through Spring Cloud's DiscoveryClient. The simple client used here reads the list below. With
+# Eureka or Consul, no list is needed, and the hub registers its own port. Start up to three members with
+# --spring.profiles.active=discovery --sample.instance=1 (or 2 or 3). The instance number selects the ports.
 spring:
   cloud:
     discovery:
@@ -18,8 +18,8 @@ processhub:
     port: 571${sample.instance:1}
     join:
       mode: discovery-client
-      min-members: 2                # no monitor runs before ...
-      max-wait: 10s                 # ... unless nobody else comes
+      min-members: 2                # wait for two members before running any monitor ...
+      max-wait: 10s                 # ... but no longer than this
 logging:
   level:
-    org.springframework.cloud.loadbalancer.core: error   # it warns that a list that is in memory is not cached
+    org.springframework.cloud.loadbalancer.core: error   # hides the warning that the in-memory list is not cached

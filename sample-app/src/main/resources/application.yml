@@ -1,8 +1,8 @@
 spring:
   application:
-    name: uptime-monitor            # also the name of the cluster: only members with the same one meet
+    name: uptime-monitor            # also the cluster name: only members with the same name join each other
   config:
-    # The demo's monitors, unless sample.demo is false: then there is no such file, which is no error.
+    # Loads the demo monitors. With sample.demo=false, the file does not exist and the optional import is skipped.
     import: "optional:classpath:demo-${sample.demo:true}.yml"
   main:
     banner-mode: "off"
@@ -11,50 +11,50 @@ spring:
       enabled: true
   servlet:
     multipart:
-      max-file-size: 16MB           # of a CSV file with monitors, some 200,000
+      max-file-size: 16MB           # a CSV file with about 200,000 monitors
       max-request-size: 17MB
 
 server:
-  address: 127.0.0.1                # without server.port: the first free one from 8080
+  address: 127.0.0.1                # if server.port is not set, the sample uses the first free port from 8080
   shutdown: graceful
 
-# What ProcessHub offers. Except for labels, migration and restarts all values are the defaults, written out to be seen.
+# The main ProcessHub settings. Except for labels, migration and restart, these are the defaults, listed for illustration.
 processhub:
   hub-id: uptime-monitor
   distribution:
-    strategy: consistent-hashing    # each monitor belongs to one member; a join moves as few as possible
+    strategy: consistent-hashing    # assigns each monitor to a member; a join moves as few as possible
     consistent-hashing:
       virtual-nodes: 256
   redundancy:
-    strategy: singularity           # each monitor runs once
+    strategy: singularity           # one instance of each monitor
   migration:
-    strategy: hot-swap              # the new member prepares a monitor before the old one stops it ...
+    strategy: hot-swap              # the new member creates a monitor before the old member stops it ...
     hot-swap:
-      handover: true                # ... and is given its results
+      handover: true                # ... and receives its results
   synchronization:
-    strategy: pubsub                # every change goes to all members at once
+    strategy: pubsub                # every change is sent to all members immediately
     pubsub:
-      sync-interval: 15s            # and all compare what they know this often
+      sync-interval: 15s            # how often members compare their views of the registry
   partition-tolerance:
-    strategy: divergence            # each side of a split network goes on; majority-quorum: only the larger one
-  lease-duration: 1s                # with a quorum: how long a member goes on unconfirmed
+    strategy: divergence            # every side of a network partition continues; with majority-quorum, only the majority
+  lease-duration: 1s                # with a quorum strategy: how long a member may run children without renewing its lease
   restart:
-    mode: permanent                 # a monitor that fails is started again ...
+    mode: permanent                 # a monitor that fails is restarted ...
     max-restarts: 15                # ... unless it fails more often than this
-    within: 10m                     # ... in this time: then it is parked
+    within: 10m                     # ... within this period, in which case it is parked
     backoff:
       initial: 100ms
       multiplier: 2
       max: 30s
       jitter: 0.2
   cluster:
-    port: 5701                      # the first free port from here
+    port: 5701                      # uses the first free port from this one upward
     heartbeat-interval: 1s
-    heartbeat-timeout: 5s           # silence after which a member counts as lost
+    heartbeat-timeout: 5s           # a member that is silent for this long is considered down
     join:
-      mode: auto                    # finds members on this machine; tcp with a list of addresses, or the profile discovery, for others
+      mode: auto                    # finds members on this machine; for other machines, use tcp or the discovery profile
     labels:
-      http: http://${server.address}:${server.port}   # where members ask each other for results
+      http: http://${server.address}:${server.port}   # the URL from which other members fetch results
 
 management:
   endpoints:
@@ -63,9 +63,9 @@ management:
         include: health,info,metrics,processhub   # curl localhost:8080/actuator/processhub
   endpoint:
     processhub:
-      access: unrestricted          # the map's button drains a member; read-only unless you say so, and this one listens on loopback
+      access: unrestricted          # lets the dashboard drain a member; the default is read-only, but this server is loopback-only
 
-# On the console: what this application and its hub say. The others speak up when something is wrong.
+# Log the sample and the hub at INFO level, and only warnings from other libraries.
 logging:
   level:
     com.zaxxer: warn

@@ -1,5 +1,5 @@
-# Monitors that every member knows from the start; whoever is first starts them. A url of self: is the member that
-# happens to run the monitor, so it outlives the member it was on.
+# Demo monitors, which the first member starts. A self: URL refers to whichever member currently runs the monitor, so it
+# still works after the monitor has moved.
 processhub:
   children:
     - {id: demo-ok, type: uptime-monitor, args: {url: "self:/demo/ok", interval: 2s}, tags: [demo]}

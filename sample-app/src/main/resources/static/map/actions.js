@@ -1,24 +1,24 @@
 import { letter, monitors, shares } from "./names.js";
 
-/** Plans and the drain: asks the endpoint, and shows what it answers or why it refuses. */
+/** Sends plan and drain requests to the actuator endpoint, and shows the result or the error. */
 
 const outcome = document.getElementById("outcome");
 const dialog = document.getElementById("confirm");
-const NEWCOMER = "new-member:5701";
+const JOINING_MEMBER = "new-member:5701";
 
-function say(text, kind = "said") {
+function showMessage(text, kind = "info") {
   outcome.textContent = text;
   outcome.dataset.kind = kind;
 }
 
-async function ask(url, options) {
-  const answer = await fetch(url, options);
-  const body = await answer.json().catch(() => ({}));
-  if (answer.status === 405) {
-    throw new Error("Refused (405): the endpoint is read-only here; management.endpoint.processhub.access=unrestricted allows it.");
+async function request(url, options) {
+  const response = await fetch(url, options);
+  const body = await response.json().catch(() => ({}));
+  if (response.status === 405) {
+    throw new Error("Rejected (405): the endpoint is read-only. Set management.endpoint.processhub.access=unrestricted.");
   }
-  if (!answer.ok) {
-    throw new Error(`${body.title ?? body.error ?? "Refused"} (${answer.status}): ${body.detail ?? "no reason was given"}`);
+  if (!response.ok) {
+    throw new Error(`${body.title ?? body.error ?? "Request failed"} (${response.status}): ${body.detail ?? "no reason was given"}`);
   }
   return body;
 }
@@ -27,31 +27,31 @@ async function attempt(action) {
   try {
     await action();
   } catch (problem) {
-    say(problem instanceof TypeError ? "No answer: the connection is lost." : problem.message, "bad");
+    showMessage(problem instanceof TypeError ? "Cannot reach this member." : problem.message, "bad");
   }
 }
 
 export const planLeave = (hub, segment) => attempt(async () => {
-  const plan = await ask(`${hub}/plan?limit=1&leave=${encodeURIComponent(segment.id)}`);
-  say(`If ${letter(segment.id)} left, ${monitors(plan.moving)} of ${plan.children.toLocaleString("en")} would move`
-    + (plan.moving > 0 ? `: ${shares(plan.gains, "to") || "to nobody"}.` : "."));
+  const plan = await request(`${hub}/plan?limit=1&leave=${encodeURIComponent(segment.id)}`);
+  showMessage(`If ${letter(segment.id)} left, ${monitors(plan.moving)} of ${plan.children.toLocaleString("en")} would move`
+    + (plan.moving > 0 ? `: ${shares(plan.gains, "to") || "no other member can run them"}.` : "."));
 });
 
 export const planJoin = (hub) => attempt(async () => {
-  const plan = await ask(`${hub}/plan?limit=1&join=${NEWCOMER}`);
-  say(`If another member joined, ${monitors(plan.moving)} of ${plan.children.toLocaleString("en")} would move to it`
+  const plan = await request(`${hub}/plan?limit=1&join=${JOINING_MEMBER}`);
+  showMessage(`If another member joined, ${monitors(plan.moving)} of ${plan.children.toLocaleString("en")} would move to it`
     + (plan.moving > 0 ? `: ${shares(plan.losses, "from")}.` : "."));
 });
 
 const drain = (hub) => attempt(async () => {
-  const answer = await ask(`${hub}/drain`, { method: "POST", headers: { "Content-Type": "application/json" }, body: "{}" });
-  say(`This member hands over ${monitors(answer.children)} and leaves the hub.`);
+  const response = await request(`${hub}/drain`, { method: "POST", headers: { "Content-Type": "application/json" }, body: "{}" });
+  showMessage(`This member is handing over ${monitors(response.children)} and leaving the hub.`);
 });
 
-/** Asks first: a drained member comes back only by a restart. */
+/** Ask for confirmation, because a drained member only rejoins after a restart. */
 export function confirmDrain(segment) {
-  document.getElementById("confirm-text").textContent = `${segment.name} hands ${monitors(segment.active)} over to the others`
-    + " and leaves the hub for good. Its application runs on, but takes no monitors until it is started again.";
+  document.getElementById("confirm-text").textContent = `${segment.name} will hand over ${monitors(segment.active)} to the other members`
+    + " and leave the hub. The application keeps running, but accepts no monitors until you restart it.";
   dialog.showModal();
 }
 

@@ -1,32 +1,32 @@
-/** Follows the member that serves this page, and tries again for as long as it takes when it is gone. */
+/** Subscribes to the event stream of the member that serves this page, and keeps reconnecting if it is lost. */
 
-const LONGEST_SILENCE = 12_000; // the member says something every 5 s
-const PAUSE = 2_000;
+const IDLE_TIMEOUT = 12_000; // the member sends an update at least every 5 s
+const RECONNECT_DELAY = 2_000;
 
 export function follow(url, onState, onLost) {
   let source;
   let watchdog;
 
-  function hearsSoon() {
+  function resetWatchdog() {
     clearTimeout(watchdog);
-    watchdog = setTimeout(lost, LONGEST_SILENCE);
+    watchdog = setTimeout(lost, IDLE_TIMEOUT);
   }
 
   function lost() {
     clearTimeout(watchdog);
     source.close();
     onLost();
-    setTimeout(connect, PAUSE);
+    setTimeout(connect, RECONNECT_DELAY);
   }
 
   function connect() {
     source = new EventSource(url);
     source.onmessage = (event) => {
-      hearsSoon();
+      resetWatchdog();
       onState(JSON.parse(event.data));
     };
-    source.onerror = lost; // by itself it would not try again after every kind of failure
-    hearsSoon();
+    source.onerror = lost; // EventSource does not reconnect by itself after every kind of failure
+    resetWatchdog();
   }
 
   connect();

@@ -6,7 +6,7 @@ import { loadMoves } from "./moves.js";
 import { members, monitors } from "./names.js";
 import { drawRing } from "./ring.js";
 
-/** What the parts of the page share: the hub's name, and the last state that was seen. */
+/** Entry point of the dashboard. Holds the shared state: the hub's ID and the latest cluster snapshot. */
 
 let hub;
 let last;
@@ -29,30 +29,30 @@ function describe(state) {
   if (!state.alive) {
     status("wait", ended(self()));
   } else if (!held) {
-    status("bad", `No quorum: this member sees ${visible} of the ${required} voting members that must be together.`
-      + " It runs no monitors and refuses starts and stops; what is shown may be out of date.");
+    status("bad", `No quorum: this member sees ${visible} of the ${required} required voting members.`
+      + " It runs no monitors and rejects start and stop requests. This page may be out of date.");
   } else {
-    const together = state.segments.filter((segment) => segment.status !== "UNSEEN").length;
-    const waiting = state.waiting > 0 ? `; ${state.waiting.toLocaleString("en")} wait for a member` : "";
-    status("fine", `${together === 1 ? "1 member, alone" : `${members(together)} together`}, ${monitors(state.monitors)}${waiting}.`
-      + (required > 0 ? ` Quorum: ${required} needed, ${visible} visible.` : " No quorum is needed."));
+    const connected = state.segments.filter((segment) => segment.status !== "UNSEEN").length;
+    const waiting = state.waiting > 0 ? ` (${state.waiting.toLocaleString("en")} pending)` : "";
+    status("fine", `${connected === 1 ? "1 member" : `${members(connected)} connected`}, ${monitors(state.monitors)}${waiting}.`
+      + (required > 0 ? ` Quorum: ${required} required, ${visible} visible.` : " No quorum is required."));
   }
 }
 
 function ended(segment) {
   if (segment?.status !== "DRAINING") {
-    return "The hub does not run on this member: it is about to start, or has ended.";
+    return "The hub is not running on this member. It has not started yet or has stopped.";
   }
   const left = segment.active + segment.passive;
   return left > 0
-    ? `This member leaves the hub; it has ${monitors(left)} yet to hand over.`
-    : "This member has left the hub: its monitors run on the others. What is shown here is no longer kept up to date.";
+    ? `This member is leaving the hub and has ${monitors(left)} left to hand over.`
+    : "This member has left the hub, and its monitors run on the other members. This page is no longer updated.";
 }
 
-/** Names and strategies do not change while the member runs. */
-async function introduce() {
-  const answer = await fetch("actuator/processhub");
-  const overview = (await answer.json()).hubs[0];
+/** Load the hub's ID and strategies, which do not change while the member runs. */
+async function loadOverview() {
+  const response = await fetch("actuator/processhub");
+  const overview = (await response.json()).hubs[0];
   hub = encodeURIComponent(overview.id);
   const { expectedFailover, strategies } = overview;
   document.getElementById("strategies").textContent = `Hub ${overview.id}: ${Object.values(strategies).join(" · ")}. `
@@ -67,7 +67,7 @@ async function onState(state) {
   document.getElementById("drain").disabled = !state.alive;
   describe(state);
   if (!hub) {
-    await introduce().catch(() => {});
+    await loadOverview().catch(() => {});
   }
   if (hub) {
     loadMoves(hub);
@@ -75,8 +75,8 @@ async function onState(state) {
 }
 
 function onLost() {
-  const since = seenAt ? ` What is shown is from ${seenAt.toLocaleTimeString("en-GB")}.` : "";
-  status("wait", `Connection lost, trying again.${since}`);
+  const since = seenAt ? ` Last updated at ${seenAt.toLocaleTimeString("en-GB")}.` : "";
+  status("wait", `Connection lost. Reconnecting.${since}`);
 }
 
 prepareDialog(endpoint);

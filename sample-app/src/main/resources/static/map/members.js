@@ -1,10 +1,10 @@
 import { badge } from "./names.js";
 
-/** The table of members. Rows stay the same elements, so that focus stays where it is. */
+/** Renders the members table. Rows are updated in place to preserve the keyboard focus. */
 
 const body = document.getElementById("members");
 const rows = new Map();
-const STATES = { UP: "here", DRAINING: "leaves", CORDONED: "takes no more", UNSEEN: "not seen" };
+const STATES = { UP: "up", DRAINING: "draining", CORDONED: "cordoned", UNSEEN: "unreachable" };
 
 function cell(row, className) {
   const cell = row.appendChild(document.createElement("td"));
@@ -20,13 +20,13 @@ function create(segment, onPlan) {
   const cells = { state: cell(row, ""), active: cell(row, "number"), passive: cell(row, "number"), troubled: cell(row, "number") };
   const plan = cell(row, "").appendChild(document.createElement("button"));
   plan.type = "button";
-  plan.textContent = "Plan";
-  plan.setAttribute("aria-label", `What if ${segment.name} left?`);
+  plan.textContent = "Preview";
+  plan.setAttribute("aria-label", `Preview ${segment.name} leaving`);
   plan.addEventListener("click", () => onPlan(segment));
   return { row, cells, plan };
 }
 
-/** Members that are not this one have a map of their own. */
+/** Return the member's name, as a link to its dashboard unless it serves this page. */
 function nameOf(segment) {
   if (segment.self || !segment.address) {
     return segment.name;
@@ -34,12 +34,12 @@ function nameOf(segment) {
   const link = document.createElement("a");
   link.href = `${segment.address}/map`;
   link.textContent = segment.name;
-  link.title = "Its own map";
+  link.title = "Open this member's dashboard";
   return link;
 }
 
 function fill({ row, cells, plan }, segment) {
-  cells.state.textContent = segment.self && segment.status === "UP" ? "this one" : STATES[segment.status];
+  cells.state.textContent = segment.self && segment.status === "UP" ? "up (local)" : STATES[segment.status];
   ["active", "passive", "troubled"].forEach((count) => {
     cells[count].textContent = segment[count].toLocaleString("en");
   });

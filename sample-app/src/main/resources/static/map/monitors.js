@@ -1,8 +1,8 @@
-/** The monitors with what they found lately. They are added, paused and removed here. */
+/** Renders the monitors with their latest results, and handles adding, pausing and removing them. */
 
 const PAGE = 20;
-const PAUSE = 2_000;
-const SLOW = 1_000; // milliseconds of the longest bar
+const POLL_INTERVAL = 2_000;
+const SLOW = 1_000; // the response time in milliseconds at which a bar stops growing
 const BAR = 6;
 const HEIGHT = 30;
 
@@ -15,21 +15,21 @@ let after = "";
 let next;
 let timer;
 
-function say(text, kind = "said") {
+function showMessage(text, kind = "info") {
   added.textContent = text;
   added.dataset.kind = kind;
 }
 
 async function send(url, options) {
   try {
-    const answer = await fetch(url, options);
-    if (answer.ok) {
-      return answer.status === 204 ? {} : await answer.json();
+    const response = await fetch(url, options);
+    if (response.ok) {
+      return response.status === 204 ? {} : await response.json();
     }
-    const problem = await answer.json().catch(() => ({}));
-    say(problem.detail ?? `Refused (${answer.status}).`, "bad");
+    const problem = await response.json().catch(() => ({}));
+    showMessage(problem.detail ?? `Request failed (${response.status}).`, "bad");
   } catch {
-    say("No answer: the connection is lost.", "bad");
+    showMessage("Cannot reach this member.", "bad");
   }
   return undefined;
 }
@@ -50,7 +50,7 @@ function button(parent, onClick) {
   return node;
 }
 
-/** Rows stay the same elements, so that focus stays where it is. */
+/** Create a monitor's row, which is then updated in place to preserve the keyboard focus. */
 function create(id) {
   const item = document.createElement("li");
   const path = `monitors/${encodeURIComponent(id)}`;
@@ -71,7 +71,7 @@ function create(id) {
 }
 
 const isUp = (result) => !result.error && result.status < 400;
-const found = (result) => result.error ?? `${result.status}`;
+const outcome = (result) => result.error ?? `${result.status}`;
 
 function state(report) {
   const [newest] = report.results;
@@ -84,19 +84,19 @@ function state(report) {
   return newest ? (isUp(newest) ? "up" : "down") : "new";
 }
 
-/** A bar for each answer, the newest at the right; failures are as high as can be. */
+/** Draw a bar for each check, with the newest on the right. Failed checks have the full height. */
 function bars(results) {
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   svg.setAttribute("viewBox", `0 0 ${PAGE * BAR} ${HEIGHT}`);
   svg.setAttribute("role", "img");
-  svg.setAttribute("aria-label", `${results.filter(isUp).length} of the last ${results.length} answers were good`);
+  svg.setAttribute("aria-label", `${results.filter(isUp).length} of the last ${results.length} checks succeeded`);
   results.forEach((result, i) => {
     const bar = svg.appendChild(document.createElementNS("http://www.w3.org/2000/svg", "rect"));
     const height = isUp(result) ? 5 + Math.min(1, result.millis / SLOW) * (HEIGHT - 10) : HEIGHT;
     const shape = { x: (PAGE - 1 - i) * BAR, y: HEIGHT - height, width: BAR - 2, height, class: isUp(result) ? "" : "down" };
     Object.entries(shape).forEach(([key, value]) => bar.setAttribute(key, value));
     const title = bar.appendChild(document.createElementNS("http://www.w3.org/2000/svg", "title"));
-    title.textContent = `${new Date(result.time).toLocaleTimeString("en-GB")}: ${found(result)}, ${result.millis} ms`;
+    title.textContent = `${new Date(result.time).toLocaleTimeString("en-GB")}: ${outcome(result)}, ${result.millis} ms`;
   });
   return svg;
 }
@@ -107,7 +107,7 @@ function fill(row, report) {
   row.paused = report.paused;
   row.state.textContent = kind;
   row.state.dataset.kind = kind;
-  row.url.textContent = kind === "down" ? `${found(newest)} from ${report.monitor.url}` : report.monitor.url;
+  row.url.textContent = kind === "down" ? `${outcome(newest)} from ${report.monitor.url}` : report.monitor.url;
   row.url.title = row.url.textContent;
   row.bars.replaceChildren(bars(report.results));
   row.uptime.textContent = report.uptime === null ? "" : `${Math.floor(report.uptime * 1000) / 10} %`;
@@ -142,22 +142,22 @@ function show(page) {
   document.getElementById("next").disabled = !next;
 }
 
-/** Asks now, and then again and again while somebody looks. */
+/** Load the current page of monitors, and keep polling while the browser tab is visible. */
 async function load() {
   clearTimeout(timer);
   if (!document.hidden) {
-    const asked = after;
+    const requested = after;
     try {
-      const answer = await fetch(`monitors?with=results&limit=${PAGE}&after=${encodeURIComponent(asked)}`);
-      if (answer.ok && asked === after) {
-        show(await answer.json());
+      const response = await fetch(`monitors?with=results&limit=${PAGE}&after=${encodeURIComponent(requested)}`);
+      if (response.ok && requested === after) {
+        show(await response.json());
       }
     } catch {
-      // the member is gone; the status says so
+      // The member is unreachable, which the status banner already shows.
     }
   }
   clearTimeout(timer);
-  timer = setTimeout(load, PAUSE);
+  timer = setTimeout(load, POLL_INTERVAL);
 }
 
 function turnTo(place) {
@@ -175,7 +175,7 @@ async function add(event) {
     body: JSON.stringify({ id: name, url, interval }),
   });
   if (started) {
-    say(`${name} is monitored.`);
+    showMessage(`Now monitoring ${name}.`);
     form.reset();
     document.getElementById("url").focus();
     load();
@@ -186,10 +186,10 @@ async function importFile() {
   if (file.files.length > 0) {
     const body = new FormData();
     body.append("file", file.files[0]);
-    say("Reading the file …");
+    showMessage("Importing the file …");
     const started = await send("monitors/import", { method: "POST", body });
     if (started) {
-      say(`${started.outcomes.length.toLocaleString("en")} monitors were added.`);
+      showMessage(`${started.outcomes.length.toLocaleString("en")} monitors were added.`);
     }
     file.value = "";
     load();

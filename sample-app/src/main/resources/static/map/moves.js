@@ -1,15 +1,15 @@
 import { badge, letter, monitors } from "./names.js";
 
-/** The list of recent moves. Those of one cause are told together. */
+/** Renders the recent moves. Moves with the same members and reason that happen close together form one entry. */
 
 const LIMIT = 300;
-const TOGETHER = 3_000;
+const GROUP_WINDOW = 3_000;
 const NAMED = 3;
 const REASONS = { TAKEOVER: "taken over", DRAIN: "drained", PLAN: "moved" };
 
 const list = document.getElementById("moves");
 const none = document.getElementById("no-moves");
-const news = document.getElementById("news");
+const announcements = document.getElementById("news");
 let newest;
 
 function grouped(moves) {
@@ -18,7 +18,7 @@ function grouped(moves) {
   moves.forEach((move) => {
     const key = [move.from, move.to, move.reason, move.promoted].join();
     const group = open.get(key);
-    if (group && Date.parse(group.moves.at(-1).at) - Date.parse(move.at) < TOGETHER) {
+    if (group && Date.parse(group.moves.at(-1).at) - Date.parse(move.at) < GROUP_WINDOW) {
       group.moves.push(move);
     } else {
       open.set(key, { ...move, moves: [move] });
@@ -37,7 +37,7 @@ function how(group, migration) {
   const took = group.moves.map((move) => move.tookMillis).filter((millis) => millis !== null);
   const what = group.promoted ? "standby promoted" : REASONS[group.reason];
   const by = group.reason === "TAKEOVER" || group.promoted ? "" : ` by ${migration}`;
-  return what + by + (took.length > 0 ? `, ran after ${took.length > 1 ? "at most " : ""}${Math.max(...took)} ms` : "");
+  return what + by + (took.length > 0 ? `, running after ${took.length > 1 ? "at most " : ""}${Math.max(...took)} ms` : "");
 }
 
 function item(group, migration) {
@@ -56,39 +56,39 @@ function item(group, migration) {
   return item;
 }
 
-/** Says aloud what is new, at once for many. */
+/** Announce new moves to screen readers, in a single message. */
 function announce(groups) {
   const fresh = groups.filter((group) => Date.parse(group.at) > newest);
   if (fresh.length > 0) {
-    news.textContent = fresh
-      .map((group) => `${monitors(group.moves.length)} went from ${letter(group.from)} to ${letter(group.to)}`).join("; ");
+    announcements.textContent = fresh
+      .map((group) => `${monitors(group.moves.length)} moved from ${letter(group.from)} to ${letter(group.to)}`).join("; ");
   }
   newest = groups.length > 0 ? Date.parse(groups[0].at) : (newest ?? 0);
 }
 
-let asked = false;
+let loading = false;
 let again = false;
 
-/** Asks for the moves, one time after the other. */
+/** Load the moves. A call made while a request is in flight triggers one more request afterwards. */
 export async function loadMoves(hub) {
-  again = asked;
-  if (asked) {
+  again = loading;
+  if (loading) {
     return;
   }
-  asked = true;
+  loading = true;
   try {
-    const answer = await fetch(`actuator/processhub/${hub}/moves?limit=${LIMIT}`);
-    if (answer.ok) {
-      const page = await answer.json();
+    const response = await fetch(`actuator/processhub/${hub}/moves?limit=${LIMIT}`);
+    if (response.ok) {
+      const page = await response.json();
       const groups = grouped(page.moves);
       list.replaceChildren(...groups.map((group) => item(group, page.migration)));
       none.hidden = groups.length > 0;
       announce(groups);
     }
   } catch {
-    // the member is gone; the feed says so
+    // The member is unreachable, which the status banner already shows.
   } finally {
-    asked = false;
+    loading = false;
     if (again) {
       loadMoves(hub);
     }

@@ -1,4 +1,4 @@
-/** Letters and colours of members: each keeps its own for as long as this page is open. */
+/** Assigns each member a letter and a colour, which stay the same while the page is open. */
 
 const COLOURS = 8;
 const known = new Map();
@@ -17,7 +17,7 @@ export function letter(id) {
 
 export const colour = (id) => `var(--m${number(id) % COLOURS})`;
 
-/** A coloured letter. Colours never stand alone. */
+/** Create a member's badge. It includes the letter, so that colour is never the only identifier. */
 export function badge(id) {
   const badge = document.createElement("span");
   badge.className = "badge";
@@ -31,11 +31,11 @@ export const monitors = (count) => `${count.toLocaleString("en")} ${count === 1 
 
 export const members = (count) => `${count} ${count === 1 ? "member" : "members"}`;
 
-/** "3 to A and 4 to B" */
+/** Format counts per member, for example "3 to A and 4 to B". */
 export function shares(counts, word) {
   const parts = Object.entries(counts)
     .filter(([, count]) => count > 0)
     .sort(([one], [other]) => (known.get(one) ?? known.size) - (known.get(other) ?? known.size))
-    .map(([id, count]) => `${count.toLocaleString("en")} ${word} ${known.has(id) ? letter(id) : "the new one"}`);
+    .map(([id, count]) => `${count.toLocaleString("en")} ${word} ${known.has(id) ? letter(id) : "the new member"}`);
   return parts.length > 1 ? `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}` : parts.join("");
 }

@@ -1,6 +1,6 @@
 import { colour, letter, members, monitors } from "./names.js";
 
-/** Draws the ring: an arc for each member, with a dot for each replica, or a number if there are too many. */
+/** Draws the ring: an arc for each member, with a dot for each replica, or a count if there are too many. */
 
 const CENTRE = { x: 430, y: 300 };
 const RADIUS = 212;
@@ -8,7 +8,7 @@ const OUTER = 182;
 const INNER = 88;
 const GAP = 0.05;
 const MOVED_FOR = 4_000;
-const KINDS = { active: "active", passive: "stands by", troubled: "does not run", waiting: "waits for a member" };
+const KINDS = { active: "active", passive: "standby", troubled: "not running", waiting: "pending" };
 
 const svg = document.getElementById("ring");
 const layers = ["arcs", "texts", "dots"].map((name) => svg.appendChild(element("g", { class: name })));
@@ -26,7 +26,7 @@ function element(name, attributes, text) {
 
 const point = (angle, radius) => ({ x: CENTRE.x + radius * Math.cos(angle), y: CENTRE.y + radius * Math.sin(angle) });
 
-/** Each member has its share of the circle, by weight, the eldest from the top on. */
+/** Divide the circle among the members by weight, starting at the top with the oldest. */
 function sectors(segments) {
   const sum = segments.reduce((total, segment) => total + segment.weight, 0);
   let begin = -Math.PI / 2;
@@ -71,28 +71,28 @@ function label({ segment, begin, end }) {
 }
 
 function remark(segment) {
-  const states = { UP: segment.self ? "this member" : "", DRAINING: "leaves", CORDONED: "takes no more", UNSEEN: "not seen from here" };
+  const states = { UP: segment.self ? "this member" : "", DRAINING: "draining", CORDONED: "cordoned", UNSEEN: "unreachable" };
   return states[segment.status];
 }
 
-/** Too many for dots. */
+/** Draw a member's replica counts, for clusters with too many replicas to show as dots. */
 function counts({ segment, begin, end }) {
   const at = point((begin + end) / 2, (OUTER + INNER) / 2 + 4);
   const count = element("text", { class: "count part", x: at.x, y: at.y, "text-anchor": "middle" });
   count.textContent = segment.active.toLocaleString("en");
-  const more = [segment.passive && `${segment.passive.toLocaleString("en")} stand by`,
-    segment.troubled && `${segment.troubled.toLocaleString("en")} do not run`].filter(Boolean);
+  const more = [segment.passive && `${segment.passive.toLocaleString("en")} standby`,
+    segment.troubled && `${segment.troubled.toLocaleString("en")} not running`].filter(Boolean);
   return [count, element("text", { class: "small", x: at.x, y: at.y + 22, "text-anchor": "middle" }, more.join(", ") || "active")];
 }
 
 function centre(state) {
   const total = element("text", { class: "count", x: CENTRE.x, y: CENTRE.y + 4, "text-anchor": "middle" });
   total.textContent = state.monitors.toLocaleString("en");
-  const below = state.waiting > 0 ? `monitors, ${state.waiting.toLocaleString("en")} wait` : "monitors";
+  const below = state.waiting > 0 ? `monitors, ${state.waiting.toLocaleString("en")} pending` : "monitors";
   return [total, element("text", { class: "small", x: CENTRE.x, y: CENTRE.y + 28, "text-anchor": "middle" }, below)];
 }
 
-/** As many places in rows between two radii as there are dots, as far apart as possible. */
+/** Return positions for the dots of a sector, in concentric rows and as far apart as possible. */
 function places(count, begin, end) {
   for (let step = 34; ; step -= 0.5) {
     const found = [];
@@ -124,16 +124,16 @@ function shape(dot, segment, size) {
     : element("circle", { class: classes, r: kind(dot) === "active" ? size : size * 0.8 });
 }
 
-/** Moves the dot of a replica to its place; the browser shows how it goes there. */
+/** Move a replica's dot to its position. A CSS transition animates the move. */
 function put(key, dot, segment, place) {
   let node = placed.get(key);
   if (!node) {
     node = { group: dots.appendChild(element("g", { class: "place" })), member: dot.member };
     placed.set(key, node);
   }
-  const look = [kind(dot), segment?.status, place.size, dot.member].join();
-  if (node.look !== look) {
-    node.look = look;
+  const appearance = [kind(dot), segment?.status, place.size, dot.member].join();
+  if (node.appearance !== appearance) {
+    node.appearance = appearance;
     node.group.replaceChildren(shape(dot, segment, place.size), element("title", {}, `${dot.id}: ${KINDS[kind(dot)]}`));
     if (dot.member) {
       node.group.style.setProperty("--colour", colour(dot.member));

@@ -14,7 +14,9 @@ import io.processhub.benchmarks.report.Report;
 import io.processhub.benchmarks.sample.ImportBenchmark;
 import io.processhub.benchmarks.simulation.SimulationBenchmark;
 
-/** Runs what is chosen: the first argument says which kind, the others are for it. */
+/**
+ * Runs the benchmark named by the first argument. The other arguments are its options.
+ */
 public final class Benchmarks {
 
     private static final List<Kind> KINDS = List.of(
@@ -58,7 +60,7 @@ public final class Benchmarks {
         System.out.println(report.text());
     }
 
-    /** Without options that are for other kinds only. */
+    /** Return the given options, except those that apply only to other benchmarks. */
     private static String[] known(String[] given, Kind kind, Map<String, String> all) {
         return Arrays.stream(given)
             .filter((option) -> kind.defaults().containsKey(option.split("=", 2)[0])

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was asked for: {@code name=value}, with defaults. */
+/** Command-line options of the form {@code name=value}, with defaults. */
 public final class Options {
 
     private static final Map<String, String> COMMON = Map.of("runs", "5", "out", "target/results", "add", "false");
@@ -16,10 +16,11 @@ public final class Options {
     }
 
     /**
-     * Reads options.
-     * @param defaults all options there are, besides those of every kind: {@code runs},
-     * {@code out} (a folder) and {@code add} (whether to what is there)
-     * @throws IllegalArgumentException if another one is given
+     * Parse the options.
+     * @param defaults the benchmark's options and their defaults, in addition to the
+     * common {@code runs}, {@code out} (output directory) and {@code add} (append to the
+     * report)
+     * @throws IllegalArgumentException if an option is unknown
      */
     public static Options of(String[] args, Map<String, String> defaults) {
         Map<String, String> values = new HashMap<>(COMMON);
@@ -27,7 +28,7 @@ public final class Options {
         for (String arg : args) {
             String[] parts = arg.split("=", 2);
             if (parts.length < 2 || values.put(parts[0], parts[1]) == null) {
-                throw new IllegalArgumentException("option: " + arg + " (expected: name=value of " + values + ")");
+                throw new IllegalArgumentException("option: " + arg + " (expected: name=value with a name from " + values + ")");
             }
         }
         return new Options(values);
@@ -36,7 +37,7 @@ public final class Options {
     public String text(String name) {
         String value = this.values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("option: " + name + " (expected: one with a default)");
+            throw new IllegalArgumentException("option: " + name + " (expected: an option that has a default)");
         }
         return value;
     }

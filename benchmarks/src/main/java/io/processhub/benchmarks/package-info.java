@@ -1,4 +1,4 @@
-/** What ProcessHub costs. */
+/** The ProcessHub benchmarks. {@link Benchmarks} is the entry point. */
 @NullMarked
 package io.processhub.benchmarks;
 

@@ -31,16 +31,18 @@ import org.springframework.context.annotation.Configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The cache of an application that has Hazelcast's jar from the starter only. */
+/** Tests caching in an application that has Hazelcast only through the starter. */
 class CachingProvidersTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class, CachingProvidersAutoConfiguration.class))
         .withUserConfiguration(Application.class);
 
-    /** Providers are found once for each class loader. */
+    /**
+     * Uses a new class loader, because JCache looks up providers once per class loader.
+     */
     @Test
-    void withoutAProviderItIsBootsSimpleOne() {
+    void simpleCacheIsUsedWithoutProvider() {
         this.runner.withClassLoader(new ClassLoader(getClass().getClassLoader()) {
         }).run((context) -> assertThat(context).hasSingleBean(ConcurrentMapCacheManager.class));
     }
@@ -54,7 +56,7 @@ class CachingProvidersTest {
     }
 
     @Test
-    void aProviderThatCannotBeMadeKeepsNoApplicationFromStarting(@TempDir Path directory) throws IOException {
+    void brokenProviderDoesNotPreventStartup(@TempDir Path directory) throws IOException {
         this.runner.withClassLoader(withProvider("com.example.Missing", directory))
             .withPropertyValues("spring.cache.type=none")
             .run((context) -> assertThat(context).hasNotFailed());
@@ -77,7 +79,7 @@ class CachingProvidersTest {
     }
 
     @Test
-    void whoHasAHazelcastOfHisOwnKeepsItsProvider() {
+    void hazelcastProviderIsKeptWhenApplicationHasItsOwnInstance() {
         ClassLoader providers = new ClassLoader(getClass().getClassLoader()) {
         };
         HazelcastInstance instance = (HazelcastInstance) Proxy.newProxyInstance(getClass().getClassLoader(),
@@ -88,7 +90,7 @@ class CachingProvidersTest {
             .run((context) -> assertThat(Caching.getCachingProviders(providers)).hasSize(1));
     }
 
-    /** Provider that the application has chosen. */
+    /** A JCache provider supplied by the application. */
     @NullUnmarked
     public static final class Own implements CachingProvider {
 

@@ -25,7 +25,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tables for durable children that the application makes at its start. */
+/** Tests applications that create the durability tables themselves at startup. */
 @Tag("long")
 class DurableTablesTest {
 
@@ -39,13 +39,13 @@ class DurableTablesTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "processhub.hub-id=only", "processhub.hubs.one.hub-id=one" })
-    void theyAreThereBeforeTheyAreNeeded(String hub) {
+    void sqlInitializationRunsBeforeHubNeedsTables(String hub) {
         this.runner.withPropertyValues(hub).run((context) -> assertThat(context).hasSingleBean(RegistryStore.class));
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "flyway", "liquibase" })
-    void aMigrationMakesThem(String migration) {
+    void migrationToolCreatesTables(String migration) {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
             .properties("spring." + migration + ".enabled=true", "spring.main.web-application-type=none",
                     "eureka.client.enabled=false", "processhub.durability.store=jdbc",

@@ -37,7 +37,7 @@ import org.springframework.web.client.RestClient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Applications that know nothing of each other but a Eureka server. */
+/** Tests members that discover each other only through a Eureka server. */
 @Tag("long")
 class EurekaTest {
 
@@ -47,20 +47,20 @@ class EurekaTest {
 
     private static final String SERVICE = "found-by-eureka";
 
-    /** Ports far from each other, so that nobody is found by trying the next one. */
+    /** Member ports are far apart, so that trying adjacent ports finds no member. */
     private static final int FIRST_PORT = ThreadLocalRandom.current().nextInt(20_000, 30_000);
 
     private static final ReentrantLock PREPARING = new ReentrantLock();
 
-    /** How many copies of each child run. */
+    /** The number of running instances of each child. */
     private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
 
-    /** Those of which more than one ran at any time. */
+    /** Children that had more than one instance at some point. */
     private static final Map<String, Integer> TWICE = new ConcurrentHashMap<>();
 
     /**
-     * One after the other prepares its environment, as the logging of this JVM is
-     * prepared with it.
+     * Start an application. Environments are prepared one at a time, because that step
+     * also initializes the JVM-wide logging system.
      */
     private static ConfigurableApplicationContext start(Class<?> application, Stream<String> properties) {
         PREPARING.lock();
@@ -101,7 +101,7 @@ class EurekaTest {
     }
 
     @Test
-    void membersThatAreStartedAtOnceAreOneClusterAndRequestsReachTheMemberThatRunsTheirChild() {
+    void concurrentlyStartedMembersFormOneClusterAndRouteRequestsToChildren() {
         List<ConfigurableApplicationContext> members = List.of();
         try (ConfigurableApplicationContext server = startServer();
                 ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -118,8 +118,8 @@ class EurekaTest {
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
                 assertThat(hub.members()).hasSize(MEMBERS);
                 assertThat(owners(hub)).hasSize(CHILDREN).isEqualTo(owners(hubs.getFirst()));
-                // whose application is up first has all children until the others take
-                // theirs
+                // The first application that is ready runs all children until they are
+                // rebalanced.
                 assertThat(owners(hub).values().stream().distinct()).hasSize(MEMBERS);
             }));
             assertThat(TWICE).isEmpty();
@@ -157,7 +157,7 @@ class EurekaTest {
     @Import({ Counted.class, Here.class, Caller.class })
     static class Application {
 
-        /** Not for Eureka's own client. */
+        /** Not a default candidate, so that Eureka's own client does not use it. */
         @Bean(defaultCandidate = false)
         @LoadBalanced
         RestClient.Builder balanced() {
@@ -166,7 +166,7 @@ class EurekaTest {
 
     }
 
-    /** Sleeps, and counts how many of the same name do. */
+    /** A child that sleeps and counts its concurrent instances. */
     @HubProcess("counted")
     static class Counted implements ChildProcess<Void> {
 
@@ -186,7 +186,7 @@ class EurekaTest {
 
     }
 
-    /** Says which member was reached. */
+    /** Returns the ID of the member that received the request. */
     @RestController
     static class Here {
 
@@ -203,7 +203,7 @@ class EurekaTest {
 
     }
 
-    /** Calls the service that it belongs to, by its name. */
+    /** Calls this application through the load balancer, by service name. */
     static class Caller {
 
         private final RestClient client;

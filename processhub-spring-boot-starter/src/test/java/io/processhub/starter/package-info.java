@@ -1,4 +1,4 @@
-/** Applications that have nothing but the starter and a registry. */
+/** Tests applications that depend on ProcessHub through the starter. */
 @NullMarked
 package io.processhub.starter;
 

@@ -8,7 +8,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** Tells whoever started this member where it listens and what to try next. */
+/** Logs this member's address and a few URLs to try once the application is ready. */
 @Component
 final class Announcement {
 
@@ -29,11 +29,11 @@ final class Announcement {
                 + this.environment.getProperty("local.server.port");
         log.info("""
 
-                Uptime monitor listens on {}
-                  what it monitors  {}/monitors
-                  the cluster       {}/cluster
-                  members now       {} (this one is {}, process {})
-                The same command in another terminal starts one more member, which joins this one.""", base, base, base,
+                Uptime monitor is listening on {}
+                  Monitors: {}/monitors
+                  Cluster:  {}/cluster
+                  Members:  {} (this member: {}, PID {})
+                To add a member to the cluster, run the same command in another terminal.""", base, base, base,
                 this.hub.members().size(), this.hub.localMember().id(), ProcessHandle.current().pid());
     }
 

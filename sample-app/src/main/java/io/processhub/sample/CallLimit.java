@@ -15,21 +15,24 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps the monitors of a member from calling all at the same moment: each call is a
- * connection, with buffers on both sides. Those that call and those that wait for their
- * turn are counted by the meters {@code sample.calls} and {@code sample.calls.waiting}.
+ * Limits the number of concurrent checks on this member, because each check needs a
+ * connection with buffers on both sides. The {@code sample.calls} meter counts the checks
+ * in progress, and {@code sample.calls.waiting} counts the queued checks.
  */
 @Component
 final class CallLimit implements MeterBinder {
 
-    /** So many monitors that start in the same second call at once. */
+    /** Number of monitors per second that may run their first check immediately. */
     private static final int PROMPT = 200;
 
     private final int most;
 
     private final Semaphore turns;
 
-    /** Without threads: when targets are slow, all monitors of a member wait here. */
+    /**
+     * Queued checks. They hold no threads, because every monitor of this member can end
+     * up here when the monitored servers are slow.
+     */
     private final Queue<Consumer<Turn>> waiting = new LinkedBlockingQueue<>();
 
     private long second;
@@ -41,14 +44,16 @@ final class CallLimit implements MeterBinder {
         this.turns = new Semaphore(this.most);
     }
 
-    /** Somebody's turn to call. It ends with its thread at the latest. */
+    /**
+     * Permission to run one check. Released when the check's thread ends, if not before.
+     */
     interface Turn {
 
         void end();
 
     }
 
-    /** Has a call made when it is its turn, on a thread that ends with it. */
+    /** Queue a check, which runs on a new virtual thread when a permit is available. */
     void submit(Consumer<Turn> call) {
         this.waiting.add(call);
         startNext();
@@ -83,8 +88,9 @@ final class CallLimit implements MeterBinder {
     }
 
     /**
-     * How long a monitor waits before its first call: of many that start together, most
-     * have some moment within their interval, and keep it.
+     * Return the delay before a monitor's first check. When many monitors start together,
+     * most get a random offset within their interval, which spreads out their later
+     * checks as well.
      */
     synchronized Duration delayOfFirst(Duration interval) {
         long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());

@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.StringJoiner;
 
 /**
- * Results as text, in a fifth of the memory that JSON takes. Each is a line that tells
- * how it differs from the one above: the milliseconds between them, its duration, and
- * only if they are others, its status and error. So a target that is down costs no more
- * than one that is up.
+ * Encodes check results as text, in a fifth of the memory that JSON needs. Each line
+ * holds one result: the time in milliseconds relative to the previous line, the duration,
+ * and the status and error only if they differ from the previous line. A URL that stays
+ * down therefore needs about as little memory as one that is up.
  */
 final class CallLog {
 

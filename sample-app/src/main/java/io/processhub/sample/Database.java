@@ -8,14 +8,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The database for results, if {@code sample.database} names one. Monitors share a few
- * connections: one for each result would keep a database busy with opening them.
+ * Configures the result database if {@code sample.database} is set. Monitors share a
+ * connection pool, because opening a connection for each result would overload the
+ * database.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty("sample.database")
 class Database {
 
-    /** Milliseconds for which a monitor waits for a connection before it calls on. */
+    /** How long a monitor waits for a connection before it skips storing a result. */
     private static final long MOST_WAITED = 5000;
 
     @Bean

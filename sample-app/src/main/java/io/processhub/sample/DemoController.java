@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Something to monitor, so that the first start shows something. */
+/** Endpoints for the demo monitors to check, so that the dashboard has data at once. */
 @RestController
 @RequestMapping("/demo")
 @ConditionalOnBooleanProperty(name = "sample.demo", matchIfMissing = true)
@@ -26,14 +26,14 @@ final class DemoController {
     @GetMapping("/slow")
     String slow() throws InterruptedException {
         Thread.sleep(SLOW);
-        return "ok, at last";
+        return "ok, but slow";
     }
 
-    /** Fails about once in four times. */
+    /** Fail about one request in four. */
     @GetMapping("/flaky")
     ResponseEntity<String> flaky() {
         boolean fails = ThreadLocalRandom.current().nextInt(4) == 0;
-        return fails ? ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body("not now") : ResponseEntity.ok("ok");
+        return fails ? ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body("unavailable") : ResponseEntity.ok("ok");
     }
 
 }

@@ -10,9 +10,11 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
- * The last result of each monitor, in a database that all members share. Fenced: what an
- * incarnation writes is refused once a later one has written, also if the earlier one
- * does not know yet that it was replaced. May be used from any thread.
+ * Stores the latest result of each monitor in a database that all members share.
+ * <p>
+ * Writes are fenced: once a monitor has written with a newer epoch, writes with an older
+ * epoch are rejected, even if the old instance does not know yet that it has been
+ * replaced. This class is thread-safe.
  */
 final class FencedResults {
 
@@ -40,22 +42,23 @@ final class FencedResults {
             this.jdbc.sql(TABLE).update();
         }
         catch (DuplicateKeyException ex) {
-            // another member makes it at this moment: PostgreSQL notices that late
+            // PostgreSQL fails despite "if not exists" when another member creates the
+            // table concurrently.
             this.jdbc.sql(TABLE).update();
         }
     }
 
     /**
-     * Writes the result of a monitor.
-     * @param epoch of the claim under which the monitor runs
-     * @return false if it was refused, because a later epoch has written
+     * Store a monitor's result.
+     * @param epoch the epoch of the claim under which the monitor runs
+     * @return {@code false} if the write was rejected because the row has a newer epoch
      */
     boolean store(ChildKey monitor, long epoch, CallResult result) {
         return write(UPDATE, monitor, epoch, result) || insert(monitor, epoch, result)
                 || write(UPDATE, monitor, epoch, result);
     }
 
-    /** Whether there was no row; another writer may make one at the same time. */
+    /** Insert the row, or return {@code false} if another writer has already done so. */
     private boolean insert(ChildKey monitor, long epoch, CallResult result) {
         try {
             return write(INSERT, monitor, epoch, result);

@@ -14,10 +14,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Chooses the HTTP port before the context is made, so that the member can tell the
- * others in a label: the first free one from 8080 if none is set, any free one if it is
- * set to 0. The port stays reserved until the web server binds it, so that members
- * started at the same moment choose different ones.
+ * Chooses the HTTP port before the context is refreshed, so that the member can publish
+ * it to the other members in a label. Uses the first free port from 8080 if {@code
+ * server.port} is not set, and any free port if it is 0.
+ * <p>
+ * The port stays reserved until the web server binds it, so members that start at the
+ * same time choose different ports.
  */
 final class FreePort implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -45,11 +47,11 @@ final class FreePort implements ApplicationContextInitializer<ConfigurableApplic
                 return socket;
             }
         }
-        throw new IllegalStateException("no free HTTP port from " + FIRST + " to " + LAST + " on " + address
-                + " (choose another one with --server.port=...)");
+        throw new IllegalStateException("No free HTTP port between " + FIRST + " and " + LAST + " on " + address
+        + ". Choose another port with --server.port=<port>.");
     }
 
-    @SuppressWarnings("resource") // handed to the caller when it is bound
+    @SuppressWarnings("resource") // the caller closes the socket
     private static @Nullable ServerSocket bind(String address, int port) {
         try {
             return new ServerSocket(port, 1, InetAddress.getByName(address));
@@ -59,7 +61,7 @@ final class FreePort implements ApplicationContextInitializer<ConfigurableApplic
         }
     }
 
-    /** Gives the port free right before the web server takes it. */
+    /** Releases the port just before the web server binds it. */
     private static final class Reservation implements SmartLifecycle {
 
         private final ServerSocket socket;
@@ -79,7 +81,7 @@ final class FreePort implements ApplicationContextInitializer<ConfigurableApplic
                 this.socket.close();
             }
             catch (IOException ex) {
-                throw new IllegalStateException("port " + this.socket.getLocalPort() + " cannot be given free", ex);
+                throw new IllegalStateException("Failed to release port " + this.socket.getLocalPort(), ex);
             }
         }
 

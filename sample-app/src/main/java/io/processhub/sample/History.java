@@ -8,29 +8,32 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a monitor knows, and takes along when it moves. A member may have 100,000 of them,
- * each twice: here, and as the state that is kept for its successor.
+ * A monitor's state, which is checkpointed and handed over when the monitor moves. It
+ * must be compact: a member may run 100,000 monitors and holds each history twice, in the
+ * monitor and in its checkpoint.
  *
- * @param log its last calls, newest first, as {@link CallLog} writes them
- * @param calls how many it has made in all
- * @param up how many of them found that the endpoint works
- * @param paused whether it is to call nothing
+ * @param log the latest results, newest first, encoded by {@link CallLog}
+ * @param calls the total number of checks
+ * @param up the number of successful checks
+ * @param paused whether the monitor is paused
  */
 public record History(String log, long calls, long up, boolean paused) {
 
     public static final History NONE = new History("", 0, 0, false);
 
-    /** Most results that are kept. */
     static final int LONGEST = 20;
 
-    /** States that earlier versions left in a database have results instead of a log. */
+    /**
+     * Deserialize a history. Checkpoints that earlier versions stored in a database have
+     * a {@code results} list instead of a {@code log}.
+     */
     @JsonCreator
     static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused) {
         return new History((log != null) ? log : log((results != null) ? results.stream() : Stream.empty()), calls, up,
                 paused);
     }
 
-    /** Its last calls, newest first. */
+    /** Return the latest results, newest first. */
     public List<CallResult> results() {
         return CallLog.read(this.log);
     }
@@ -39,7 +42,7 @@ public record History(String log, long calls, long up, boolean paused) {
         return CallLog.write(results.limit(LONGEST).toList());
     }
 
-    /** One call more. */
+    /** Return a copy with the given result added. */
     History with(CallResult result) {
         return new History(log(Stream.concat(Stream.of(result), results().stream())), this.calls + 1,
                 this.up + (result.isUp() ? 1 : 0), this.paused);
@@ -50,7 +53,8 @@ public record History(String log, long calls, long up, boolean paused) {
     }
 
     /**
-     * The newest results of both, and the counts of the one that has called more often.
+     * Merge two histories, taking the newest results of both and the counters of the
+     * history with more checks.
      */
     History with(History other) {
         History busier = (this.calls >= other.calls) ? this : other;

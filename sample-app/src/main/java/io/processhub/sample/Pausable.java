@@ -1,12 +1,14 @@
 package io.processhub.sample;
 
-/** What a monitor can be told, wherever it runs. */
+/** Operations that any member can call on a monitor, wherever the monitor runs. */
 public interface Pausable {
 
-    /** Calls nothing until {@link #resume()}, also after a move or a crash. */
+    /**
+     * Suspend checks until {@link #resume()} is called, even across a move or a crash.
+     */
     void pause();
 
-    /** Calls at once, and goes on. */
+    /** Resume checks, starting with an immediate one. */
     void resume();
 
 }

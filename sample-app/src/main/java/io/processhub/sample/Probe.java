@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** Makes the HTTP calls of the monitors, so many at a time. */
+/** Schedules and sends the monitors' HTTP requests, subject to the {@link CallLimit}. */
 @Component
 final class Probe implements AutoCloseable {
 
@@ -46,7 +46,10 @@ final class Probe implements AutoCloseable {
         this.timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** Runs a call after a while, when it is its turn, on a thread that ends with it. */
+    /**
+     * Schedule a check. After the delay, it waits for a permit and then runs on its own
+     * thread.
+     */
     Future<?> later(Duration delay, Consumer<CallLimit.Turn> call) {
         return this.timer.schedule(() -> this.limit.submit(call), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -56,16 +59,15 @@ final class Probe implements AutoCloseable {
         this.timer.shutdownNow();
     }
 
-    /** How long a monitor waits before its first call. */
     Duration delayOfFirst(Duration interval) {
         return this.limit.delayOfFirst(interval);
     }
 
     /**
-     * Calls what a child monitors, and says who calls and by which right. An endpoint
-     * that does not answer in time is a result, not a failure.
-     * @return null if the child may not act any more
-     * @throws InterruptedException if the monitor has to stop
+     * Check a monitor's URL. The request headers identify the monitor, its member and its
+     * epoch. A timeout is reported as a result, not as an exception.
+     * @return the result, or {@code null} if the child is not active or is a standby
+     * @throws InterruptedException if the monitor is being stopped
      */
     @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child) throws InterruptedException {
         long asked = System.nanoTime();
@@ -107,8 +109,8 @@ final class Probe implements AutoCloseable {
     }
 
     /**
-     * Waits for the whole answer, and keeps nothing of it. A timeout of the request
-     * itself would end with its headers.
+     * Wait for the complete response, discard its body and return its status. The
+     * request's own timeout is not used because it only covers the response headers.
      */
     private int answer(HttpRequest request) throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<Void>> answer = this.client.sendAsync(request, BodyHandlers.discarding());
@@ -116,7 +118,7 @@ final class Probe implements AutoCloseable {
             return answer.get(this.timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
         }
         catch (TimeoutException ex) {
-            throw new IOException("no complete answer within " + this.timeout.toMillis() + " ms");
+            throw new IOException("No complete response within " + this.timeout.toMillis() + " ms");
         }
         catch (ExecutionException ex) {
             throw new IOException(text((ex.getCause() != null) ? ex.getCause() : ex));

@@ -15,7 +15,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
 
-/** The monitors that run on this member, and what they found. */
+/** Tracks the monitors that run on this member and gives access to their results. */
 @Component
 public final class RunningMonitors {
 
@@ -31,14 +31,14 @@ public final class RunningMonitors {
         this.database = database;
     }
 
-    /** Makes what an incarnation finds visible. */
     void add(ChildKey key, UptimeMonitor monitor) {
         this.running.put(key, monitor);
     }
 
     /**
-     * Stores the last result of a monitor if there is a database. On a thread that nobody
-     * interrupts: that would break a connection which somebody else uses next.
+     * Store a monitor's latest result if a database is configured. The write runs on a
+     * separate thread that is never interrupted, because an interrupt would break the
+     * pooled connection for its next user.
      */
     void store(ChildContext<?> child, CallResult result) throws InterruptedException {
         FencedResults results = this.database.getIfAvailable();
@@ -49,24 +49,26 @@ public final class RunningMonitors {
         }
     }
 
-    /** Monitors go on while the database is away. */
+    /**
+     * Write the result. Failures are only logged, so monitors outlast a database outage.
+     */
     private void store(FencedResults results, ChildKey monitor, long epoch, CallResult result) {
         try {
             if (!results.store(monitor, epoch, result)) {
-                log.info("monitor {}: a result under epoch {} was refused, a later epoch has written", monitor, epoch);
+                log.info("The database rejected a result of monitor {} (epoch {}) because it has a newer epoch.", monitor, epoch);
             }
             if (this.failing.compareAndSet(true, false)) {
-                log.info("results are stored again");
+                log.info("Results are being stored in the database again.");
             }
         }
         catch (DataAccessException ex) {
             if (this.failing.compareAndSet(false, true)) {
-                log.warn("results are not stored for now", ex);
+                log.warn("Failed to store a result in the database (sample.database). Checks continue.", ex);
             }
         }
     }
 
-    /** Forgets an incarnation that ends, but not a later one. */
+    /** Remove the given instance, unless a newer instance has already replaced it. */
     void remove(ChildKey key, UptimeMonitor monitor) {
         this.running.remove(key, monitor);
     }
@@ -75,7 +77,10 @@ public final class RunningMonitors {
         return Optional.ofNullable(this.running.get(key)).map(UptimeMonitor::exportState);
     }
 
-    /** What these monitors found, but for those that do not run here, or not yet. */
+    /**
+     * Return the histories of the given monitors by ID, omitting monitors that are not
+     * running on this member.
+     */
     public Map<String, History> found(List<String> monitors) {
         Map<String, History> found = new HashMap<>();
         monitors.forEach((id) -> find(ChildKey.of(id)).ifPresent((history) -> found.put(id, history)));

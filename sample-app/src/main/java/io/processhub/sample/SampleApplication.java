@@ -9,8 +9,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 
 /**
- * Starts one member of the uptime monitor. The same command once more starts another
- * member, which joins.
+ * Starts one member of the uptime monitor. Run it again to add a member to the cluster.
  */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableConfigurationProperties(SampleProperties.class)
@@ -23,13 +22,13 @@ public class SampleApplication {
     }
 
     /**
-     * One client for all monitors of this member. Virtual threads, so that no monitor
-     * waits for another one's.
+     * Create the HTTP client that all monitors on this member share. It uses virtual
+     * threads, so that no monitor waits for another monitor's request.
      */
     @Bean(destroyMethod = "shutdownNow")
     HttpClient httpClient(SampleProperties properties) {
-        // by default all connections are kept for a while, one for each host that is
-        // monitored
+        // The pool is unbounded by default and would hold an idle connection to every
+        // monitored host.
         System.setProperty("jdk.httpclient.connectionPoolSize", String.valueOf(properties.callsAtOnce()));
         return HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

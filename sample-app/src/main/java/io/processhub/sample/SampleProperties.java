@@ -7,17 +7,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of the sample.
+ * Configuration properties of the sample.
  *
- * @param demo whether this member serves {@code /demo} and the cluster monitors it
- * @param timeout longest time a call of a monitor may take
- * @param memberTimeout longest time another member may take to answer for a monitor it
- * runs
- * @param checkpointInterval time between two checkpoints of a monitor's results: about as
- * many are lost at most when its member crashes
- * @param callsAtOnce most calls of the monitors of this member at the same time
- * @param database JDBC URL of a database that keeps the last result of each monitor; none
- * if not set
+ * @param demo whether to serve the {@code /demo} endpoints and monitor them
+ * @param timeout the timeout of a check
+ * @param memberTimeout the timeout of a request to another member, for example for a
+ * monitor's results
+ * @param checkpointInterval the time between checkpoints of a monitor's results; a crash
+ * loses the results since the last checkpoint
+ * @param callsAtOnce the maximum number of concurrent checks on this member
+ * @param database the JDBC URL of an optional database that stores the latest result of
+ * each monitor
  */
 @ConfigurationProperties("sample")
 public record SampleProperties(@DefaultValue("true") boolean demo, @DefaultValue("10s") Duration timeout,

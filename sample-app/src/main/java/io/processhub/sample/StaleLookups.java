@@ -10,8 +10,8 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Says of each lookup that it may be out of date while this member has no quorum; also of
- * those that found nothing.
+ * Adds a header that marks lookup responses, including 404s, as possibly out of date
+ * while this member has no quorum.
  */
 @Component
 final class StaleLookups implements HandlerInterceptor, WebMvcConfigurer {

@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
-/** What can be monitored, and what is wrong with other URLs. */
+/** Validates the URLs of monitors. */
 final class TargetUrl {
 
-    /** Scheme of URLs that mean the HTTP server of the member that calls. */
+    /** URL scheme that refers to the HTTP server of the member that runs the monitor. */
     static final String SELF = "self";
 
     static final int MAX_LENGTH = 2000;
@@ -25,8 +25,8 @@ final class TargetUrl {
     }
 
     /**
-     * Finds out whether a monitor could call a URL.
-     * @throws IllegalArgumentException if it could not; says what is wrong with it
+     * Check that the URL can be monitored.
+     * @throws IllegalArgumentException if the URL is invalid
      */
     static void require(@Nullable String url) {
         if (url != null && url.length() > MAX_LENGTH) {
@@ -35,8 +35,8 @@ final class TargetUrl {
         }
         URI uri = parse(String.valueOf(url));
         if (uri.getRawUserInfo() != null || String.valueOf(uri.getRawAuthority()).contains("@")) {
-            throw new IllegalArgumentException("url: has a user or a password, which everyone here could read"
-                    + " (expected: a URL without them)");
+            throw new IllegalArgumentException("url: contains credentials, which all users of this application could read"
+                    + " (expected: no user name or password)");
         }
         if (!isCallable(uri)) {
             throw new IllegalArgumentException(

@@ -17,10 +17,11 @@ import org.springframework.format.annotation.DurationFormat.Style;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * Calls one URL at a fixed rate and keeps the newest results. They are its state: they go
- * along when it moves, and what was known a few seconds before a crash is known after it.
- * Where monitors have a replica that stands by, that one calls nothing until it becomes
- * active.
+ * A child that checks one URL at a fixed rate and records the latest results.
+ * <p>
+ * The results are the child's state. They are handed over when the monitor moves and
+ * checkpointed periodically, so a crash loses only the last few seconds. A standby
+ * replica runs no checks until it is promoted.
  */
 @HubProcess(UptimeMonitor.TYPE)
 public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<History>, RoleAware, Pausable {
@@ -45,14 +46,16 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private boolean stopped;
 
-    /** Number of the call that comes next, or was begun last. */
+    /** Sequence number of the most recently scheduled check. */
     private int latest;
 
     private volatile @Nullable Thread thread;
 
     private volatile @Nullable Throwable failure;
 
-    /** Known to those who call it: they wait until it runs. */
+    /**
+     * Set before {@link Pausable} calls arrive, because they wait until the child runs.
+     */
     private volatile @Nullable ChildContext<Args> context;
 
     UptimeMonitor(Probe probe, RunningMonitors running, SampleProperties properties) {
@@ -62,9 +65,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     }
 
     /**
-     * Only waits, as what its thread has on its stack is kept for as long as it runs, and
-     * there may be 100,000 of them. Each call has a thread of its own, which ends with
-     * it.
+     * Schedule the first check and wait until the monitor stops. Each check runs on its
+     * own short-lived thread. This keeps the stack of this thread small, which matters
+     * because it stays on the heap and a member may run 100,000 monitors.
      */
     @Override
     public void run(ChildContext<Args> child) throws Exception {
@@ -83,7 +86,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         this.context = child;
         this.thread = Thread.currentThread();
         synchronized (this) {
-            // it may have stopped for a move that came to nothing
+            // The same instance runs again if a move was aborted.
             this.stopped = false;
             this.calling = null;
         }
@@ -91,7 +94,10 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         callIn(this.probe.delayOfFirst(child.args().interval()));
     }
 
-    /** Waits for the end of its call: another member may make the next one. */
+    /**
+     * Stop the check in progress and wait for it, so that it cannot overlap with a check
+     * on the monitor's next member.
+     */
     private void end(ChildContext<Args> child) throws InterruptedException {
         this.running.remove(child.key(), this);
         Thread last;
@@ -117,14 +123,17 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         }
     }
 
-    /** Instead of when it was to call next, unless it is about to do so anyway. */
+    /** Reschedule the next check, unless it is already due. */
     private synchronized void callInsteadIn(Duration delay) {
         if (this.next != null && this.next.cancel(false)) {
             callIn(delay);
         }
     }
 
-    /** Only the latest, and alone: another one may have begun when it was cancelled. */
+    /**
+     * Mark a check as running if it is the most recently scheduled one and no other check
+     * is running. A cancelled check may still fire if it was due when it was cancelled.
+     */
     private synchronized boolean begins(int number) {
         boolean begins = !this.stopped && number == this.latest && this.calling == null;
         this.calling = begins ? Thread.currentThread() : this.calling;
@@ -144,13 +153,13 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
                 keep(child, System.nanoTime());
             }
             this.calling = null;
-            // its role may change unheard
+            // A standby polls its role in case it misses the notification of a change.
             Duration pause = (active || interval.compareTo(LOOK) < 0) ? interval : LOOK;
             Duration left = pause.minusNanos(System.nanoTime() - due);
             callIn(left.isPositive() ? left : Duration.ZERO);
         }
         catch (InterruptedException ex) {
-            // it has to stop
+            // The monitor is stopping.
         }
         catch (Throwable ex) {
             this.failure = ex;
@@ -160,7 +169,8 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private void call(ChildContext<Args> child, CallLimit.Turn turn) throws InterruptedException {
         CallResult result = this.probe.call(child);
-        // a database that is away must not hold up the calls of others
+        // Release the permit first, so that a database outage does not delay other
+        // monitors.
         turn.end();
         if (result != null) {
             change((known) -> known.with(result));
@@ -168,7 +178,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         }
     }
 
-    /** Many may become active at the same moment. */
+    /**
+     * Reschedule the next check, staggered because many standbys may be promoted at once.
+     */
     @Override
     public void onRole(Role role) {
         ChildContext<Args> child = this.context;
@@ -197,7 +209,10 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         this.history = change.apply(this.history);
     }
 
-    /** Not after each call: a crash may cost a few results. */
+    /**
+     * Checkpoint the results at most once per checkpoint interval. A crash may therefore
+     * lose a few results.
+     */
     private void keep(ChildContext<Args> child, long now) {
         if (now - this.nextCheckpoint >= 0) {
             child.checkpoint(exportState());
@@ -215,18 +230,18 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         change((none) -> history);
     }
 
-    /** Both have called while the network was split. */
+    /** Merge the results of two instances that both ran during a network partition. */
     @Override
     public History merge(History mine, History theirs) {
         return mine.with(theirs);
     }
 
     /**
-     * What to monitor.
+     * The arguments of a monitor.
      *
-     * @param url http or https; {@code self:/path} is the HTTP server of the member that
-     * runs the monitor
-     * @param interval time from one call to the next, from 100 ms to 1 day
+     * @param url an HTTP or HTTPS URL, or {@code self:/path} for the HTTP server of the
+     * member that runs the monitor
+     * @param interval the time between checks, from 100 ms to 1 day
      */
     public record Args(String url, Duration interval) {
 

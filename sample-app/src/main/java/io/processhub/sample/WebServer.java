@@ -13,11 +13,14 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** What the web server lets in. */
+/** Configures which requests the web server accepts. */
 @Component
 final class WebServer implements WebServerFactoryCustomizer<TomcatServletWebServerFactory>, WebMvcConfigurer {
 
-    /** Ids may have a slash or a backslash: Tomcat would refuse them in a path. */
+    /**
+     * Allow encoded slashes and backslashes in paths. Monitor IDs may contain them, but
+     * Tomcat rejects them by default.
+     */
     @Override
     public void customize(TomcatServletWebServerFactory server) {
         server.addConnectorCustomizers((connector) -> {
@@ -32,8 +35,8 @@ final class WebServer implements WebServerFactoryCustomizer<TomcatServletWebServ
     }
 
     /**
-     * Pages of other sites may send forms and files here through the browser of whoever
-     * looks at them.
+     * Rejects cross-site requests other than GET, so that other websites cannot submit
+     * forms or files through a visitor's browser.
      */
     private static final class SameSite implements HandlerInterceptor {
 

@@ -17,7 +17,7 @@ import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A caller of a member's REST interface. */
+/** A client for a member's REST API. */
 record Api(String base) {
 
     private static final HttpClient CLIENT = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
@@ -25,8 +25,8 @@ record Api(String base) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
-     * What the member answered; the body is a missing node if it is not JSON, headers
-     * that are not there are empty.
+     * An HTTP response. Absent headers are empty, and {@code body()} returns a missing
+     * node if the response is not JSON.
      */
     record Answer(int status, String type, String location, String stale, String text) {
 
@@ -34,7 +34,7 @@ record Api(String base) {
             return this.type.contains("json") ? JSON.readTree(this.text) : JSON.missingNode();
         }
 
-        /** The detail of a problem. */
+        /** Return the {@code detail} field of a problem response. */
         String detail() {
             return body().path("detail").asString("");
         }
@@ -69,7 +69,7 @@ record Api(String base) {
         return send(request(path).header("Content-Type", type).POST(BodyPublishers.ofByteArray(body)));
     }
 
-    /** All monitors, page by page. */
+    /** Return all monitors, following the pagination. */
     Stream<JsonNode> monitors() {
         Answer page = get("/monitors?limit=1000");
         Stream<JsonNode> rows = page.list("monitors");

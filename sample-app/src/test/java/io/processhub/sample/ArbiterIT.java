@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Separate JVMs with PostgreSQL as the arbiter, which are paused and killed. */
+/** Pauses and kills member JVMs that use PostgreSQL as their arbiter. */
 @Tag("long")
 class ArbiterIT {
 

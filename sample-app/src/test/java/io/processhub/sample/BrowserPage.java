@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A page of a browser, as a person sees it and reaches it by the keyboard. */
+/** A browser page that tests can inspect and operate by keyboard. */
 final class BrowserPage {
 
     private static final Map<String, Map<String, Object>> KEYS = Map.of("Tab", key("Tab", 9), "Enter",
@@ -32,7 +32,7 @@ final class BrowserPage {
         resize(1320, 980);
     }
 
-    /** Gives the window another size; a narrow one is that of a telephone. */
+    /** Resize the window. A narrow window emulates a phone. */
     void resize(int width, int height) {
         this.tools.call("Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
@@ -46,14 +46,14 @@ final class BrowserPage {
         this.tools.call("Page.navigate", Map.of("url", url));
     }
 
-    /** What an expression of the page's language yields. */
+    /** Evaluate a JavaScript expression. */
     JsonNode evaluate(String expression) {
         JsonNode result = this.tools.call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true));
         assertThat(result.has("exceptionDetails")).as("%s: %s", expression, result).isFalse();
         return result.at("/result/value");
     }
 
-    /** What the first element of a selector says; empty if there is none. */
+    /** Return the text of the first matching element, or an empty string. */
     String text(String selector) {
         return evaluate("document.querySelector('" + selector + "')?.textContent ?? ''").asString();
     }
@@ -62,12 +62,12 @@ final class BrowserPage {
         return evaluate("document.querySelectorAll('" + selector + "').length").asInt();
     }
 
-    /** Types into what has the focus. */
+    /** Type into the focused element. */
     void type(String text) {
         this.tools.call("Input.insertText", Map.of("text", text));
     }
 
-    /** A key goes down and up again. */
+    /** Press and release a key. */
     void press(String name) {
         Map<String, Object> event = new HashMap<>(KEYS.getOrDefault(name, Map.of()));
         for (String type : List.of("keyDown", "keyUp")) {
@@ -76,7 +76,7 @@ final class BrowserPage {
         }
     }
 
-    /** A picture in the light and one in the dark scheme, as build output. */
+    /** Save screenshots in the light and dark color schemes to the build directory. */
     void screenshots(String name) throws IOException {
         for (String scheme : List.of("light", "dark")) {
             this.tools.call("Emulation.setEmulatedMedia",
@@ -88,9 +88,7 @@ final class BrowserPage {
         }
     }
 
-    /**
-     * Whatever the console shows as an error or a warning, or was thrown and not caught.
-     */
+    /** Return the console's errors and warnings, and any uncaught exceptions. */
     List<String> problems() {
         return this.tools.events().stream().filter(BrowserPage::isProblem).map(JsonNode::toString).toList();
     }
@@ -104,7 +102,7 @@ final class BrowserPage {
         };
     }
 
-    /** Whatever the page has asked for over the network. */
+    /** Return the URLs that the page has requested. */
     List<URI> requests() {
         return this.tools.events()
             .stream()

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Monitors that would call all at once. */
 class CallLimitTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -27,7 +26,7 @@ class CallLimitTest {
     }
 
     @Test
-    void thoseThatAreTooManyWaitInTheirOrderAndAreCounted() {
+    void excessCallsAreQueuedInOrderAndCounted() {
         this.limit.bindTo(this.meters);
         CompletableFuture<Void> answer = new CompletableFuture<>();
         this.limit.submit((turn) -> answer.join());
@@ -42,7 +41,7 @@ class CallLimitTest {
     }
 
     @Test
-    void whoHasEndedItsTurnHoldsNobodyUpAndEndsItOnce() throws InterruptedException {
+    void permitReleasedEarlyUnblocksNextCallAndIsReleasedOnlyOnce() throws InterruptedException {
         this.limit.bindTo(this.meters);
         CompletableFuture<Thread> first = new CompletableFuture<>();
         CompletableFuture<Thread> second = new CompletableFuture<>();

@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Who called what.
+ * The calls that the target server has recorded.
  *
- * @param byChild the calls of each monitor, in the order in which they arrived
+ * @param byChild the calls of each monitor, in order of arrival
  */
 record Calls(SortedMap<String, List<Target.Call>> byChild) {
 
@@ -23,7 +23,7 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
             .collect(Collectors.groupingBy(Target.Call::child, TreeMap::new, Collectors.toList())));
     }
 
-    /** The calls that came after a moment. */
+    /** Return the calls that arrived after the given time. */
     Calls after(long nanos) {
         return of(this.byChild.values().stream().flatMap(List::stream).filter((call) -> call.nanos() > nanos));
     }
@@ -32,14 +32,14 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
         return this.byChild.keySet();
     }
 
-    /** The member that called last, for each monitor. */
+    /** Return the member that made each monitor's latest call. */
     Map<String, String> callers() {
         return this.byChild.entrySet()
             .stream()
             .collect(Collectors.toMap(Map.Entry::getKey, (entry) -> entry.getValue().getLast().member()));
     }
 
-    /** The monitors that a member called last. */
+    /** Return the monitors whose latest call came from the given member. */
     Set<String> calledBy(String member) {
         return callers().entrySet()
             .stream()
@@ -49,9 +49,10 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
     }
 
     /**
-     * Every call by a right that was found valid after a call with a greater epoch had
-     * arrived, or one of another member with the same: two ran at once. What was on its
-     * way before may arrive late on a busy machine.
+     * Return the calls that prove that two instances ran at once: calls that passed
+     * {@code isActive()} after a call with a higher epoch had arrived, and calls from
+     * different members with the same epoch. A call that was already in flight does not
+     * count, because it may arrive late on a busy machine.
      */
     List<String> overlaps() {
         return changes().filter((change) -> change.to().epoch() <= change.from().epoch())
@@ -62,14 +63,16 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
     }
 
     /**
-     * Milliseconds from the last call of one member to the first of the next, if that
-     * came after a moment; sorted.
+     * Return the sorted gaps, in milliseconds, between a monitor's last call from its old
+     * member and its first call from the new one, for changes after the given time.
      */
     List<Long> gaps(long since) {
         return changes().filter((change) -> change.to().nanos() > since).map(Change::millis).sorted().toList();
     }
 
-    /** Milliseconds from a moment to the first call of each next member; sorted. */
+    /**
+     * Return the sorted milliseconds from the given time to each new member's first call.
+     */
     List<Long> waits(long since) {
         return changes().mapToLong((change) -> change.to().nanos() - since)
             .filter((nanos) -> nanos > 0)
@@ -78,7 +81,7 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
             .toList();
     }
 
-    /** Each pair of calls, one after the other, of two members or by two rights. */
+    /** Return the pairs of consecutive calls that differ in member or epoch. */
     private Stream<Change> changes() {
         return this.byChild.values()
             .stream()

@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A headless Chromium with a profile of its own. */
+/** A headless Chromium with a temporary profile. */
 final class Chromium implements AutoCloseable {
 
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
@@ -34,7 +34,7 @@ final class Chromium implements AutoCloseable {
         this.profile = profile;
     }
 
-    /** The program, if there is one on the path. */
+    /** Find the executable on the {@code PATH}. */
     static Optional<Path> program() {
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
             .flatMap((directory) -> NAMES.stream().map((name) -> Path.of(directory, name)))
@@ -42,7 +42,10 @@ final class Chromium implements AutoCloseable {
             .findFirst();
     }
 
-    /** Sends nothing anywhere by itself; without a sandbox, which root cannot have. */
+    /**
+     * Start the browser with background networking disabled, and without the sandbox,
+     * which does not work as root.
+     */
     static Chromium start(Path program) throws IOException {
         Path profile = Files.createTempDirectory(Files.createDirectories(Path.of("target", "chromium")), "profile");
         ProcessBuilder command = new ProcessBuilder(program.toString(), "--headless", "--no-sandbox", "--disable-gpu",
@@ -53,7 +56,7 @@ final class Chromium implements AutoCloseable {
         return new Chromium(command.redirectErrorStream(true).redirectOutput(log.toFile()).start(), profile);
     }
 
-    /** Opens an empty page. */
+    /** Open a blank page. */
     BrowserPage page() throws IOException, InterruptedException {
         URI tabs = URI.create("http://127.0.0.1:" + port() + "/json/new?about:blank");
         String tab = CLIENT
@@ -64,11 +67,11 @@ final class Chromium implements AutoCloseable {
         return new BrowserPage(DevTools.connect(URI.create(socket), CLIENT));
     }
 
-    /** It writes down where it listens. */
+    /** Read the DevTools port from the file that Chromium writes at startup. */
     private String port() throws IOException {
         Path file = this.profile.resolve("DevToolsActivePort");
         await().until(() -> !this.process.isAlive() || Files.exists(file) && !Files.readAllLines(file).isEmpty());
-        assertThat(file).as("runs; log:%n%s", Files.readString(this.profile.resolve("chromium.log"))).exists();
+        assertThat(file).as("Chromium has started; log:%n%s", Files.readString(this.profile.resolve("chromium.log"))).exists();
         return Files.readAllLines(file).getFirst();
     }
 

@@ -20,23 +20,20 @@ import tools.jackson.databind.JsonNode;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Clusters of separate JVMs whose members are killed, stopped and joined by others while
- * their monitors are watched.
- */
+/** Kills, stops and adds member JVMs while recording the calls of their monitors. */
 @Tag("long")
 class ClusterIT {
 
     private static final int EXIT_BY_SIGTERM = 128 + 15;
 
     /**
-     * Nobody waited for a timeout. How fast it is depends on what else the machine does;
-     * the figures are printed, and the benchmarks measure.
+     * A loose bound that only shows that no member waited for a timeout. Actual times
+     * depend on machine load, so this test just prints them. The benchmarks measure them.
      */
     private static final long NO_TIMEOUT_MILLIS = 5000;
 
     @Test
-    void thousandMonitorsLiveThroughAKillTwoJoinsAndAStop() throws Exception {
+    void thousandMonitorsSurviveAKillTwoJoinsAndAStop() throws Exception {
         try (Scenario scenario = new Scenario("thousand", "1,000 monitors on three JVMs, each called every second")) {
             List<Node> nodes = scenario.cluster.start(3);
             scenario.importMonitors(1000);
@@ -46,8 +43,8 @@ class ClusterIT {
             assertThat(kill.moved()).isEqualTo(kill.were(Set.of(nodes.get(1).id())));
             assertThat(kill.gap(0.5)).isLessThan(NO_TIMEOUT_MILLIS);
 
-            assertNewcomerTakes(scenario, "a third JVM joins again", 22, 45);
-            assertNewcomerTakes(scenario, "a fourth JVM joins", 15, 35);
+            assertJoiningMemberTakes(scenario, "a replacement JVM joins", 22, 45);
+            assertJoiningMemberTakes(scenario, "a fourth JVM joins", 15, 35);
 
             Change stop = scenario.change("SIGTERM to one of four", () -> terminate(nodes.get(2)));
             assertThat(stop.moved()).isEqualTo(stop.were(Set.of(nodes.get(2).id())));
@@ -56,8 +53,11 @@ class ClusterIT {
         }
     }
 
-    /** The newcomer gets its share, in percent, and nothing moves between the others. */
-    private static void assertNewcomerTakes(Scenario scenario, String what, int least, int most) throws Exception {
+    /**
+     * Assert that a joining member receives its share (in percent) of the monitors and
+     * that none move between the other members.
+     */
+    private static void assertJoiningMemberTakes(Scenario scenario, String what, int least, int most) throws Exception {
         Change join = scenario.change(what, () -> scenario.cluster.start(1));
         Set<String> newcomer = Set.of(scenario.cluster.nodes().getLast().id());
         assertThat(join.moved()).isEqualTo(join.are(newcomer));
@@ -82,7 +82,7 @@ class ClusterIT {
     }
 
     @Test
-    void sameIdsStartedByThreeMembersAtOnceRunOnceAndTheLosersHearWhoHoldsThem() throws Exception {
+    void concurrentStartsOfSameIdsRunOnceAndReportTheHolder() throws Exception {
         try (Scenario scenario = new Scenario("race", "100 ids started through three members at the same moment")) {
             List<Node> nodes = scenario.cluster.start(3);
             List<Api.Answer> answers = atOnce(nodes.stream().map((node) -> starting(scenario, node)).toList());
@@ -94,11 +94,11 @@ class ClusterIT {
             assertThat(outcomes.stream().map(ClusterIT::holder).collect(Collectors.toSet()))
                 .isEqualTo(scenario.settled().entrySet().stream().map(Object::toString).collect(Collectors.toSet()));
             scenario.assertNeverTwoAtOnce();
-            assertEveryMemberReportsOnEveryMonitorUntilItsOwnerDoesNotAnswer(scenario);
+            assertReportsAreAvailableUntilOwnerStopsResponding(scenario);
         }
     }
 
-    private static void assertEveryMemberReportsOnEveryMonitorUntilItsOwnerDoesNotAnswer(Scenario scenario)
+    private static void assertReportsAreAvailableUntilOwnerStopsResponding(Scenario scenario)
             throws Exception {
         Node asked = scenario.cluster.nodes().getFirst();
         Node owner = scenario.cluster.nodes().getLast();

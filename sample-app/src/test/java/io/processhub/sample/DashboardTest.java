@@ -18,8 +18,8 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whether the dashboard and the alerts in docs ask for what Prometheus reads from the
- * sample.
+ * Verifies that the Grafana dashboard and the alerts in the docs use only metrics and
+ * labels that the sample exports to Prometheus.
  */
 @TestPropertySource(properties = { "management.endpoints.web.exposure.include=prometheus",
         "processhub.partition-tolerance.strategy=majority-quorum" })
@@ -29,7 +29,7 @@ class DashboardTest extends OneMemberTest {
 
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)(?:=|!=)\"");
 
-    /** Prometheus adds them to what it reads. */
+    /** Labels that Prometheus adds when scraping. */
     private static final Set<String> OF_PROMETHEUS = Set.of("instance", "job");
 
     private static final Pattern GROUPED = Pattern.compile("by \\(([a-z_, ]+)\\)");
@@ -45,7 +45,7 @@ class DashboardTest extends OneMemberTest {
     }
 
     @Test
-    void everyMetricAndEveryLabelItNamesIsThere() {
+    void everyReferencedMetricAndLabelIsExported() {
         assertThat(this.api.postJson(json("measured", "100ms")).status()).isEqualTo(201);
         assertThat(this.api.postJson(json("stopped", "100ms")).status()).isEqualTo(201);
         await().until(() -> this.target.calls().children().contains("stopped"));

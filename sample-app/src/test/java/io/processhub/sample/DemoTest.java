@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DemoTest {
 
     @Test
-    void memberMonitorsEndpointsOfItsOwnUnlessToldOtherwise(@Autowired Environment environment) {
+    void demoMonitorsRunByDefault(@Autowired Environment environment) {
         Api api = new Api("http://127.0.0.1:" + environment.getProperty("local.server.port"));
         assertThat(api.get("/monitors?tag=demo").list("monitors"))
             .extracting((monitor) -> monitor.path("id").asString())

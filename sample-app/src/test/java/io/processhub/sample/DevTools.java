@@ -18,9 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The DevTools protocol of one page: calls, and whatever the browser tells of the page.
- */
+/** A Chrome DevTools Protocol client for one page. */
 final class DevTools {
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -43,7 +41,7 @@ final class DevTools {
         return new DevTools(inbox, client.newWebSocketBuilder().buildAsync(address, inbox).join());
     }
 
-    /** Called by one thread. */
+    /** Call a protocol method and wait for its result. Not thread-safe. */
     JsonNode call(String method, Map<String, ?> parameters) {
         int id = this.calls.incrementAndGet();
         CompletableFuture<JsonNode> answer = new CompletableFuture<>();
@@ -55,12 +53,12 @@ final class DevTools {
         return result.path("result");
     }
 
-    /** What the browser has told, in order. */
+    /** Return the events received so far, in order. */
     List<JsonNode> events() {
         return List.copyOf(this.inbox.events);
     }
 
-    /** Puts messages together, and sorts answers from events. */
+    /** Reassembles WebSocket messages and separates responses from events. */
     private static final class Inbox implements WebSocket.Listener {
 
         private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();

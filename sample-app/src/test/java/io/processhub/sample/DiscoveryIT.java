@@ -21,9 +21,8 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Three separate JVMs that are started at the same moment, each with the same monitors in
- * its configuration, and find each other by nothing but Spring Cloud's simple
- * {@code DiscoveryClient}.
+ * Starts three JVMs at once with the same configured monitors. The members find each
+ * other only through Spring Cloud's simple {@code DiscoveryClient}.
  */
 @Tag("long")
 class DiscoveryIT {
@@ -32,7 +31,7 @@ class DiscoveryIT {
 
     private static final int MONITORS = 30;
 
-    /** Far from each other, so that nobody is found by trying the next port. */
+    /** The ports are far apart, so that trying adjacent ports finds no member. */
     private final List<Integer> ports = IntStream.range(0, 2 * MEMBERS).mapToObj((i) -> FreePorts.first(20)).toList();
 
     private final String name = "discovery-" + this.ports.getFirst();
@@ -69,14 +68,14 @@ class DiscoveryIT {
         await().until(
                 () -> nodes.stream().allMatch((node) -> node.api().get("/cluster").list("members").count() == MEMBERS));
         System.out.printf(
-                "%d JVMs started at once were one cluster after %d ms, %d ms after the first one looked for"
+                "%d JVMs started at once formed a cluster after %d ms, %d ms after the first one looked for"
                         + " others%n",
                 MEMBERS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
                 times("runs on").max().orElseThrow() - times("members are found").min().orElseThrow());
         return nodes;
     }
 
-    /** When each member logged a line. */
+    /** Return the timestamps of the members' log lines that contain the given text. */
     private LongStream times(String text) {
         return this.jvms.stream()
             .flatMap((jvm) -> jvm.log().lines())
@@ -116,7 +115,7 @@ class DiscoveryIT {
                 prefix + "args.url=" + target.url("/"));
     }
 
-    /** Each member is asked in turn. */
+    /** Send 100 routed requests, to each member in turn. */
     private static List<Reached> reached(List<Node> nodes) {
         return IntStream.range(0, 100).mapToObj((i) -> {
             String monitor = "m" + i % MONITORS;
@@ -125,7 +124,7 @@ class DiscoveryIT {
         }).toList();
     }
 
-    /** Who answered a request for a monitor. */
+    /** The member that handled a request for a monitor. */
     private record Reached(String monitor, String member) {
     }
 

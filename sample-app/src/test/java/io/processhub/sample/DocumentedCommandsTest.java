@@ -17,15 +17,15 @@ import org.springframework.beans.factory.annotation.Autowired;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What documents say to ask the sample, it answers. */
+/** Runs the documentation's {@code curl} commands against the sample. */
 class DocumentedCommandsTest extends OneMemberTest {
 
-    /** Some commands ask other applications, by another port. */
+    /** Commands with another port address other applications and are skipped. */
     private static final String SAMPLE = "localhost:8080";
 
     private static final String MEMBER = "127.0.0.1:5701";
 
-    /** With the lines that it goes on in. */
+    /** Matches a command, including its continuation lines. */
     private static final Pattern COMMAND = Pattern.compile("^ *curl (?:.*\\\\\n)*.*$", Pattern.MULTILINE);
 
     private static final Pattern VARIABLE = Pattern.compile("^(\\w+)=(\\S+)$", Pattern.MULTILINE);
@@ -57,17 +57,17 @@ class DocumentedCommandsTest extends OneMemberTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void everyCommandIsAnswered(Path document, @Autowired ProcessHubTemplate hub) {
+    void everyCommandSucceeds(Path document, @Autowired ProcessHubTemplate hub) {
         this.api.postJson(json("demo-ok", "1h"));
         assertThat(commands(document)).allSatisfy((command) -> {
-            // here is one member, and more than are here are refused
+            // This cluster has one member, and a larger cluster size would be rejected.
             Answer answer = run(
                     command.replace(MEMBER, hub.localMember().name()).replace("\"members\": 2", "\"members\": 1"));
             assertThat(answer).as(command)
                 .matches(
                         (given) -> given.status() / 100 == 2
                                 || given.detail().contains("is already on member") && command.contains("/move"),
-                        "is done, or there is no other member to move to");
+                        "succeeds, or there is no other member to move to");
             if (command.contains("/drain")) {
                 Patience.await().until(() -> !hub.isAlive());
                 hub.stopHub().join();
@@ -102,7 +102,7 @@ class DocumentedCommandsTest extends OneMemberTest {
         };
     }
 
-    /** As a shell splits a command, up to its comment. */
+    /** Split a command into words as a shell would, ignoring a trailing comment. */
     private static List<String> words(String command) {
         List<String> words = new ArrayList<>();
         for (MatchResult word : WORD.matcher(command).results().toList()) {

@@ -24,7 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Clusters whose JVMs are all killed at the same moment, and started again. */
+/** Kills all members of a cluster at once and then starts new ones. */
 @Tag("long")
 class DurableIT {
 
@@ -35,7 +35,7 @@ class DurableIT {
     private static final int MONITORS = 200;
 
     @Test
-    void monitorsInADatabaseOutliveAKillOfAllMembers(@TempDir Path directory) throws Exception {
+    void durableMonitorsSurviveAKillOfAllMembers(@TempDir Path directory) throws Exception {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
             .start();
         try (Scenario scenario = new Scenario("durable", "200 monitors on three JVMs that are all killed",
@@ -62,7 +62,7 @@ class DurableIT {
     }
 
     @Test
-    void whatMonitorsKeptInADatabaseOutlivesAKillOfAllMembers(@TempDir Path directory) throws Exception {
+    void checkpointsInADatabaseSurviveAKillOfAllMembers(@TempDir Path directory) throws Exception {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
             .start();
         String url = "jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/./monitors";
@@ -75,7 +75,7 @@ class DurableIT {
             Map<String, StateIT.Known> known = StateIT.knownAfterCalls(target, nodes.getFirst());
             JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url));
             known.forEach((monitor, before) -> await().untilAsserted(
-                    () -> assertThat(keptCalls(jdbc, monitor)).as(monitor).isGreaterThanOrEqualTo(before.calls())));
+                    () -> assertThat(checkpointedCalls(jdbc, monitor)).as(monitor).isGreaterThanOrEqualTo(before.calls())));
             killAll(nodes);
             List<Node> again = cluster.start(2);
             StateIT.assertKnown(again.getFirst(), known);
@@ -85,7 +85,7 @@ class DurableIT {
         }
     }
 
-    private static long keptCalls(JdbcClient jdbc, String monitor) {
+    private static long checkpointedCalls(JdbcClient jdbc, String monitor) {
         String state = jdbc.sql("select content from PROCESSHUB_STATE where child_key = ?")
             .param(monitor)
             .query((row, number) -> new String(row.getBytes(1), StandardCharsets.UTF_8))
@@ -99,7 +99,8 @@ class DurableIT {
         Set<String> stopped = IntStream.range(0, count)
             .mapToObj((i) -> String.format("site-%04d", i))
             .collect(Collectors.toSet());
-        // a busy member may answer too late, and has stopped it all the same
+        // A busy member may time out although it has stopped the monitor, so accept 404
+        // on a retry.
         stopped.forEach(
                 (id) -> await().until(() -> List.of(204, 404).contains(node.api().delete("/monitors/" + id).status())));
         return stopped;
@@ -117,8 +118,8 @@ class DurableIT {
     }
 
     @Test
-    void withoutADatabaseOnlyMonitorsOfTheConfigurationStartAgain() throws Exception {
-        try (Scenario scenario = new Scenario("forgetful", "20 monitors that nobody keeps",
+    void withoutADatabaseOnlyConfiguredMonitorsStartAgain() throws Exception {
+        try (Scenario scenario = new Scenario("forgetful", "20 monitors without durability",
                 "--processhub.children[0].id=fixed", "--processhub.children[0].type=uptime-monitor",
                 "--processhub.children[0].args.url=self:/demo/ok", "--processhub.children[0].args.interval=1s")) {
             List<Node> nodes = scenario.cluster.start(2);

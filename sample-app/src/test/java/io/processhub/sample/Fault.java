@@ -3,22 +3,22 @@ package io.processhub.sample;
 import java.time.Duration;
 
 /**
- * A fault that clusters are put to.
+ * A scenario of the fault suite.
  *
- * @param title what happens
- * @param script what happens, from a cluster that is whole to the end of the fault
- * @param traits what is to be known of it
+ * @param title the name in the report
+ * @param script the steps from a healthy cluster to the end of the fault
+ * @param traits the scenario's properties and expectations
  */
 record Fault(String title, Script script, Traits traits) {
 
     /**
-     * Longest time a call is in flight while nothing is stopped, on a machine that is
-     * busy: the monitor has asked whether it may, and the call has not arrived. Members
-     * and target are on one machine, and no fault touches the way between them.
+     * Maximum time from a monitor's {@code isActive()} check to the arrival of its call,
+     * on a busy machine with no member paused. The members and the target run on one
+     * machine, and faults never affect the link between them.
      */
     static final Duration IN_FLIGHT = Duration.ofMillis(250);
 
-    /** What is done to a cluster. */
+    /** Injects the fault. */
     interface Script {
 
         void play(Trial trial) throws Exception;
@@ -26,14 +26,15 @@ record Fault(String title, Script script, Traits traits) {
     }
 
     /**
-     * What is to be known of a fault.
+     * The properties and expectations of a scenario.
      *
-     * @param isBrief whether it belongs to the short form, too
-     * @param isHarmless whether nothing may move and nothing may be restarted
-     * @param isSplit whether more than one side goes on if no quorum is asked for
-     * @param longestStop how long it stops a member, and with it calls in flight
-     * @param takeover longest time until those with quorum call every monitor: noticing
-     * the loss, the lease, and two seconds
+     * @param isBrief whether the scenario is also part of the short suite
+     * @param isHarmless whether no monitor may move or restart
+     * @param isSplit whether several sides keep running under {@code divergence}
+     * @param longestStop how long a member, and therefore its in-flight calls, may be
+     * paused
+     * @param takeover the maximum time until the side with quorum runs every monitor:
+     * failure detection, plus the lease, plus two seconds
      */
     record Traits(boolean isBrief, boolean isHarmless, boolean isSplit, Duration longestStop, Duration takeover) {
     }
@@ -67,7 +68,7 @@ record Fault(String title, Script script, Traits traits) {
                 this.traits.isSplit, this.traits.longestStop, longest));
     }
 
-    /** Longest time by which a call may arrive after one by a newer right. */
+    /** Return how long a call may arrive after a call with a newer epoch. */
     Duration inFlight() {
         return IN_FLIGHT.plus(this.traits.longestStop);
     }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Five members in network namespaces, or as many as {@code -Dfaults.members} says, their
- * monitors, and what these call. A member is known by its place, from 1, which a
- * successor inherits.
+ * A cluster of members in network namespaces (five, or {@code -Dfaults.members}), with
+ * its monitors and their target server. Members are identified by their place, starting
+ * at 1. A replacement member takes the place of its predecessor.
  */
 final class FaultCluster implements AutoCloseable {
 
@@ -35,7 +35,7 @@ final class FaultCluster implements AutoCloseable {
 
     private static final int PORT = 5701;
 
-    /** Numbers the logs: a cluster must not overwrite those of the one that failed. */
+    /** Numbers the log files, so that a new cluster does not overwrite a failed one's. */
     private static final AtomicInteger STARTED = new AtomicInteger();
 
     final Set<String> monitors = IntStream.range(0, MONITORS)
@@ -61,8 +61,8 @@ final class FaultCluster implements AutoCloseable {
     private final SortedMap<Integer, SampleCluster.Node> nodes = new TreeMap<>();
 
     /**
-     * Cluster without members.
-     * @param options further arguments of every member
+     * Create a cluster without starting any members.
+     * @param options additional arguments for every member
      */
     FaultCluster(Net net, String strategy, String... options) throws IOException {
         this.net = net;
@@ -80,7 +80,7 @@ final class FaultCluster implements AutoCloseable {
             .collect(Collectors.joining("", "processhub.children:\n", "")));
     }
 
-    /** Starts members at the same moment, and waits until they listen. */
+    /** Start members concurrently and wait until they are listening. */
     void start(Collection<Integer> places) throws IOException {
         SortedMap<Integer, SampleJvm> started = new TreeMap<>();
         for (int place : places) {
@@ -109,12 +109,11 @@ final class FaultCluster implements AutoCloseable {
         return arguments;
     }
 
-    /** Members do not reach the database, or do again. */
+    /** Block or restore the members' access to the database. */
     void hideDatabase(boolean hidden) throws IOException {
         Objects.requireNonNull(this.database).hide(hidden);
     }
 
-    /** Whether only members that see enough others may run monitors. */
     boolean needsQuorum() {
         return !this.strategy.equals(FaultSuite.DIVERGENCE);
     }
@@ -127,12 +126,12 @@ final class FaultCluster implements AutoCloseable {
         return Objects.requireNonNull(this.nodes.get(place));
     }
 
-    /** Boot ids of members. */
+    /** Return the boot IDs of the members at the given places. */
     Set<String> ids(Collection<Integer> places) {
         return places.stream().map((place) -> node(place).id()).collect(Collectors.toSet());
     }
 
-    /** Places of the members that are alive, eldest first. */
+    /** Return the places of the live members, oldest first. */
     List<Integer> eldestFirst() {
         Map<String, Integer> places = living().entrySet()
             .stream()
@@ -154,17 +153,17 @@ final class FaultCluster implements AutoCloseable {
         return living;
     }
 
-    /** The logs of all members, past ones too. */
+    /** Return the log lines of all members, including those that have exited. */
     Stream<String> log() {
         return this.jvms.stream().flatMap((jvm) -> jvm.log().lines());
     }
 
-    /** Errors of the hub. */
+    /** Count the errors that the hub has logged. */
     long errors() {
         return log().filter((line) -> line.contains(" ERROR ") && line.contains(" io.processhub.")).count();
     }
 
-    /** What the members know of some monitors, for those who have to find out. */
+    /** Describe each member's view of the given monitors, for failure diagnostics. */
     String report(Collection<String> monitors) {
         return monitors.stream()
             .limit(3)
@@ -175,7 +174,7 @@ final class FaultCluster implements AutoCloseable {
             .collect(Collectors.joining("\n"));
     }
 
-    /** How members have ended that should be there, for those who have to find out. */
+    /** Describe how members have exited, for failure diagnostics. */
     String endings() {
         return this.nodes.values()
             .stream()
@@ -185,15 +184,16 @@ final class FaultCluster implements AutoCloseable {
             .collect(Collectors.joining());
     }
 
-    /** What was called in the last few intervals. */
+    /** Return the calls of the last few intervals. */
     Calls recentCalls() {
         return this.target.callsAfter(System.nanoTime() - Verdict.MISSED * INTERVAL.toNanos());
     }
 
     /**
-     * Whether all members are there, see each other and vote, each monitor is called by
-     * one of them, all say by which, and none is about to move. Members are let in to
-     * vote one after the other: of four that do, two are not most.
+     * Return whether the cluster is healthy: all members are alive, see each other and
+     * are voters; each monitor runs on one member; all members agree on which; and no
+     * monitor is about to move. Voters are added one at a time, so the check must wait
+     * for all of them: with only four voters, two are not a majority.
      */
     boolean isWhole() {
         Calls calls = recentCalls();

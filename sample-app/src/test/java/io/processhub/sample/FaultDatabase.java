@@ -12,10 +12,10 @@ import org.h2.tools.Server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database that members ask who of them counts. They reach it on the way that faults
- * do not disturb, until it is hidden. H2 in this JVM, or another one:
- * {@code -Dfaults.database=jdbc:postgresql://HOST:5432/postgres}, where {@code HOST} is
- * put in.
+ * The arbiter database. Members reach it over the control network, which only {@link
+ * #hide} affects. Uses H2 in this JVM unless another database is specified, as in {@code
+ * -Dfaults.database=jdbc:postgresql://HOST:5432/postgres}. The placeholder {@code HOST}
+ * is replaced with this machine's address.
  */
 final class FaultDatabase implements AutoCloseable {
 
@@ -51,7 +51,7 @@ final class FaultDatabase implements AutoCloseable {
         return List.of("--sample.database=" + this.url, "--processhub.durability.initialize-schema=always");
     }
 
-    /** What members send to it is lost, or is not any more. */
+    /** Start or stop dropping the packets that members send to the database. */
     void hide(boolean hidden) throws IOException {
         Matcher port = PORT.matcher(this.url);
         String rule = (hidden && port.find()) ? "tcp dport " + port.group(1) + " drop" : "";

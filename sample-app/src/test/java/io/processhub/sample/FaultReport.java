@@ -5,23 +5,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a fault did to a cluster; times in nanoseconds, the greatest number if it did not
- * happen, and -1 if it was not asked for.
+ * The result of one fault scenario. Times are in nanoseconds; {@code Long.MAX_VALUE}
+ * means that the event never happened, and -1 that it was not measured.
  *
- * @param strategy partition-tolerance strategy of the cluster
- * @param fault what was done
- * @param verdict what the record of calls says
- * @param silent from the fault to the last valid right of those that had to be silent
- * @param takenOver from the fault to when the others called every monitor
- * @param converged from the end of the fault to when the cluster was whole again
- * @param took all of it
- * @param errors errors of the hub in the logs of the members
+ * @param strategy the partition tolerance strategy
+ * @param fault the scenario
+ * @param verdict the analysis of the recorded calls
+ * @param silent the time from the fault to the last successful {@code isActive()} check
+ * on the members that had to stop
+ * @param takenOver the time from the fault until the other members ran every monitor
+ * @param converged the time from the end of the fault until the cluster had recovered
+ * @param took the total duration
+ * @param errors the number of errors that the hub logged
  */
 record FaultReport(String strategy, Fault fault, Verdict verdict, long silent, long takenOver, long converged,
         long took, long errors) {
 
     static final String HEAD = """
-            | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | starts | silent after | taken over after | whole again after | errors logged | took |
+            | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | starts | silent after | taken over after | recovered after | errors logged | took |
             |---|---|---|---|---|---|---|---|---|---|---|---|
             """;
 
@@ -36,7 +37,7 @@ record FaultReport(String strategy, Fault fault, Verdict verdict, long silent, l
             .collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 
-    /** The row, and the first of what is to be explained. */
+    /** Return the table row, followed by the first few overlaps and starts. */
     String details() {
         return Stream
             .of(Stream.of(row().strip()), this.verdict.overlaps().stream().limit(5),

@@ -15,7 +15,9 @@ import io.processhub.sample.Links.Way;
 
 import static org.awaitility.Awaitility.await;
 
-/** What faults do. Members are named by age: 0 is the eldest of five. */
+/**
+ * The scripts of the fault suite. Members are identified by age, with 0 as the oldest.
+ */
 final class FaultScripts {
 
     static final List<Integer> ALL = IntStream.range(0, FaultCluster.SIZE).boxed().toList();
@@ -23,7 +25,7 @@ final class FaultScripts {
     private FaultScripts() {
     }
 
-    /** Kills, waits for the others to take over, and starts successors at once. */
+    /** Kill members, wait for the takeover, and then start replacements. */
     static Script kill(Integer... ages) {
         List<Integer> killed = List.of(ages);
         return (trial) -> {
@@ -42,7 +44,7 @@ final class FaultScripts {
         };
     }
 
-    /** Stops one member after the other for a short time. */
+    /** Briefly pause each member in turn. */
     static Script pauses(int count, Duration time) {
         return (trial) -> {
             for (int i = 0; i < count; i++) {
@@ -55,7 +57,7 @@ final class FaultScripts {
         };
     }
 
-    /** Lets a member run only for a part of each period. */
+    /** Simulate CPU starvation by repeatedly pausing and resuming a member. */
     static Script starve(int age, Duration stopped, Duration running, Duration time) {
         return (trial) -> {
             for (Duration spent = Duration.ZERO; spent.compareTo(time) < 0; spent = spent.plus(stopped).plus(running)) {
@@ -95,7 +97,7 @@ final class FaultScripts {
         }
     }
 
-    /** Tells each group to end, and starts its successors at the same moment. */
+    /** Shut down each group in turn and start its replacements concurrently. */
     static Script restart(List<List<Integer>> groups) {
         return (trial) -> {
             for (List<Integer> group : groups) {
@@ -105,7 +107,7 @@ final class FaultScripts {
         };
     }
 
-    /** Splits until the first group calls every monitor. */
+    /** Partition the cluster until the first group runs every monitor. */
     static Script split(Refusal refusal, List<Integer> more, List<Integer> fewer) {
         return (trial) -> {
             trial.split(refusal, List.of(more, fewer));
@@ -116,7 +118,7 @@ final class FaultScripts {
         };
     }
 
-    /** Cuts two members from each other, until one of them calls every monitor. */
+    /** Partition a cluster of two until one member runs every monitor. */
     static Script part(Refusal refusal) {
         return (trial) -> {
             trial.split(refusal, List.of(List.of(0), List.of(1)));
@@ -127,7 +129,7 @@ final class FaultScripts {
         };
     }
 
-    /** No member reaches the database for a while. */
+    /** Make the database unreachable for the given time. */
     static Script hideDatabase(Duration time) {
         return (trial) -> {
             trial.cluster.hideDatabase(true);
@@ -136,7 +138,7 @@ final class FaultScripts {
         };
     }
 
-    /** Splits so that no group is a majority. */
+    /** Partition the cluster so that no group has a majority. */
     static Script shatter(Duration time, List<List<Integer>> groups) {
         return (trial) -> {
             trial.split(Refusal.DROP, groups);
@@ -147,20 +149,20 @@ final class FaultScripts {
         };
     }
 
-    /** What one member sends to the others is lost, until they call every monitor. */
+    /** Block a member's outgoing packets until the other members run every monitor. */
     static Script mute(Refusal refusal, int age) {
         return oneWay(refusal, age, Way::oneWay);
     }
 
-    /** What the others send to one member is lost, until they call every monitor. */
+    /** Block a member's incoming packets until the other members run every monitor. */
     static Script deafen(Refusal refusal, int age) {
         return oneWay(refusal, age, (one, others) -> Way.oneWay(others, one));
     }
 
     /**
-     * One member and the eldest see each other, and nobody else sees that one, until the
-     * others call every monitor; then for some time more, in which that one finds the
-     * cluster by the eldest again.
+     * Cut a member off from all members except the oldest until the others run every
+     * monitor. The fault then continues for a while, during which the member rediscovers
+     * the cluster through the oldest member.
      */
     static Script strand(int age, Duration time) {
         List<Integer> one = List.of(age);
@@ -191,13 +193,14 @@ final class FaultScripts {
         };
     }
 
-    /** Cuts and heals again and again. */
+    /** Repeatedly partition and heal the network. */
     static Script flap(int times, Duration cut, Duration open, List<List<Integer>> groups) {
         return (trial) -> {
             for (int i = 0; i < times; i++) {
                 trial.split(Refusal.DROP, groups);
                 Trial.hold(cut);
-                // sides that have parted look for each other only now and then
+                // Separated sides contact each other only periodically, so wait for a
+                // dropped packet.
                 await().pollDelay(Duration.ZERO)
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> trial.cluster.links.hits() > 0);
@@ -207,7 +210,7 @@ final class FaultScripts {
         };
     }
 
-    /** Disturbs all links for a while. */
+    /** Degrade the network for the given time. */
     static Script disturb(Duration time, Disturbance disturbance) {
         return (trial) -> {
             disturbance.begin(trial);
@@ -216,7 +219,7 @@ final class FaultScripts {
         };
     }
 
-    /** What happens to links. */
+    /** A fault that affects the links between members. */
     interface Disturbance {
 
         void begin(Trial trial) throws Exception;

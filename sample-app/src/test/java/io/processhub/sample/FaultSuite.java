@@ -23,23 +23,31 @@ import static io.processhub.sample.FaultScripts.splitStarved;
 import static io.processhub.sample.FaultScripts.starve;
 import static io.processhub.sample.FaultScripts.strand;
 
-/** The faults of the suite. Members are named by age: 0 is the eldest of five. */
+/**
+ * The scenarios of the fault suite. Members are identified by age, with 0 as the oldest.
+ */
 final class FaultSuite {
 
-    /** The side that has lost the eldest agrees on another one first. */
+    /**
+     * Takeover limit if the oldest member is lost: the others must first agree on a
+     * successor.
+     */
     private static final Duration ELDEST_LOST = Duration.ofSeconds(5 + 1 + 2 + 5);
 
     static final String DIVERGENCE = "divergence";
 
     static final String DATABASE = "database";
 
-    /** Less than it takes to miss a member that is silent: its connections are closed. */
+    /**
+     * Takeover limit after a kill. Closed connections are detected before the heartbeat
+     * timeout.
+     */
     private static final Duration KILLED = Duration.ofMillis(4500);
 
     private FaultSuite() {
     }
 
-    /** Settings of a partition-tolerance strategy for five members. */
+    /** Return the settings of a partition tolerance strategy for five members. */
     static List<String> options(String strategy) {
         String prefix = "--processhub.partition-tolerance." + strategy;
         return switch (strategy) {
@@ -53,18 +61,21 @@ final class FaultSuite {
         };
     }
 
-    /** The faults of the short form, or all. */
+    /** Return the scenarios of the short suite or of the full suite. */
     static List<Fault> faults(boolean isBrief) {
         return (FaultCluster.SIZE == 2) ? ofTwo() : ofFive(isBrief);
     }
 
-    /** Of two members, of which either may go on after a cut. */
+    /**
+     * Return the scenarios for two members, either of which may continue after a
+     * partition.
+     */
     private static List<Fault> ofTwo() {
-        return List.of(Fault.of("kill -9 of the elder", kill(0)).takenOverWithin(Duration.ofSeconds(2)),
+        return List.of(Fault.of("kill -9 of the older", kill(0)).takenOverWithin(Duration.ofSeconds(2)),
                 Fault.of("kill -9 of the younger", kill(1)).takenOverWithin(Duration.ofSeconds(2)),
-                Fault.of("a cut between them, dropping", part(Refusal.DROP)).split(),
-                Fault.of("a cut between them, rejecting", part(Refusal.REJECT)).split(),
-                Fault.of("SIGSTOP of the elder for 20 s", freeze(0, Duration.ofSeconds(20)))
+                Fault.of("1|1, dropping", part(Refusal.DROP)).split(),
+                Fault.of("1|1, rejecting", part(Refusal.REJECT)).split(),
+                Fault.of("SIGSTOP of the older for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(ELDEST_LOST),
                 Fault.of("no database for 60 s", hideDatabase(Duration.ofSeconds(60))).harmless());
@@ -79,15 +90,15 @@ final class FaultSuite {
 
     private static List<Fault> ends() {
         return List.of(Fault.of("kill -9 of one", kill(2)).takenOverWithin(KILLED),
-                Fault.of("kill -9 of the eldest", kill(0)).takenOverWithin(KILLED),
-                Fault.of("kill -9 of two within 10 ms, both start again at the same moment", kill(1, 3))
+                Fault.of("kill -9 of the oldest", kill(0)).takenOverWithin(KILLED),
+                Fault.of("kill -9 of two within 10 ms, both restarted at once", kill(1, 3))
                     .takenOverWithin(KILLED)
                     .brief(),
-                Fault.of("rolling restart, without a wait in between", restart(ALL.stream().map(List::of).toList())),
-                Fault.of("SIGTERM of two at the same moment, then both start again", restart(List.of(List.of(1, 3)))),
-                Fault.of("SIGTERM of three at the same moment, then all start again",
+                Fault.of("rolling restart without delays", restart(ALL.stream().map(List::of).toList())),
+                Fault.of("SIGTERM of two at once, then both restarted", restart(List.of(List.of(1, 3)))),
+                Fault.of("SIGTERM of three at once, then all restarted",
                         restart(List.of(List.of(0, 2, 4)))),
-                Fault.of("SIGTERM of all five, all start again at the same moment", restart(List.of(ALL))));
+                Fault.of("SIGTERM of all five, all restarted at once", restart(List.of(ALL))));
     }
 
     private static List<Fault> stops(boolean isBrief) {
@@ -95,15 +106,15 @@ final class FaultSuite {
         int pauses = isBrief ? 3 : 20;
         return List.of(
                 Fault.of("SIGSTOP of one for " + freeze.toSeconds() + " s", freeze(2, freeze)).stopping(freeze).brief(),
-                Fault.of("SIGSTOP of the eldest for 20 s", freeze(0, Duration.ofSeconds(20)))
+                Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(ELDEST_LOST),
-                Fault.of(pauses + " pauses for 2 s, of one after the other", pauses(pauses, Duration.ofSeconds(2)))
+                Fault.of(pauses + " pauses of 2 s, one member at a time", pauses(pauses, Duration.ofSeconds(2)))
                     .stopping(Duration.ofSeconds(2))
                     .harmless()
                     .brief(),
                 Fault
-                    .of("one gets a fifth of its time for 15 s: stopped 400 of 500 ms",
+                    .of("one starved for 15 s: paused 400 of every 500 ms",
                             starve(3, Duration.ofMillis(400), Duration.ofMillis(100), Duration.ofSeconds(15)))
                     .stopping(Duration.ofSeconds(2)));
     }
@@ -112,11 +123,11 @@ final class FaultSuite {
         List<Integer> four = List.of(0, 1, 2, 3);
         return List.of(
                 Fault
-                    .of("3|2, the eldest with the three, dropping",
+                    .of("3|2, the oldest with the three, dropping",
                             split(Refusal.DROP, List.of(0, 1, 2), List.of(3, 4)))
                     .split()
                     .brief(),
-                Fault.of("3|2, the eldest with the two, dropping", split(Refusal.DROP, List.of(2, 3, 4), List.of(0, 1)))
+                Fault.of("3|2, the oldest with the two, dropping", split(Refusal.DROP, List.of(2, 3, 4), List.of(0, 1)))
                     .takenOverWithin(ELDEST_LOST)
                     .split()
                     .brief(),
@@ -132,22 +143,22 @@ final class FaultSuite {
                     .of("2|2|1, dropping",
                             shatter(Duration.ofSeconds(10), List.of(List.of(0, 1), List.of(2, 3), List.of(4))))
                     .split(),
-                Fault.of("one sees the eldest only for 40 s, dropping", strand(4, Duration.ofSeconds(40))),
-                Fault.of("one hears nobody, dropping", deafen(Refusal.DROP, 4)).split(),
-                Fault.of("one hears nobody, rejecting", deafen(Refusal.REJECT, 4)).split(),
-                Fault.of("nobody hears one, dropping", mute(Refusal.DROP, 4)).split(),
-                Fault.of("nobody hears one, rejecting", mute(Refusal.REJECT, 4)).split());
+                Fault.of("one reaches only the oldest for 40 s, dropping", strand(4, Duration.ofSeconds(40))),
+                Fault.of("inbound traffic of one blocked, dropping", deafen(Refusal.DROP, 4)).split(),
+                Fault.of("inbound traffic of one blocked, rejecting", deafen(Refusal.REJECT, 4)).split(),
+                Fault.of("outbound traffic of one blocked, dropping", mute(Refusal.DROP, 4)).split(),
+                Fault.of("outbound traffic of one blocked, rejecting", mute(Refusal.REJECT, 4)).split());
     }
 
     private static List<Fault> links() {
         Duration time = Duration.ofSeconds(15);
         return List.of(
-                Fault.of("a bridge for 15 s: two halves, the eldest sees both",
+                Fault.of("a bridge for 15 s: two halves, the oldest sees both",
                         disturb(time, (trial) -> trial.split(Refusal.DROP, List.of(List.of(1, 2), List.of(3, 4))))),
                 Fault.of("flapping 3|2: six times cut for 2 s and open for 1 s",
                         flap(6, Duration.ofSeconds(2), Duration.ofSeconds(1),
                                 List.of(List.of(0, 1, 2), List.of(3, 4)))),
-                Fault.of("a fifth of all packets is lost for 15 s",
+                Fault.of("20% packet loss for 15 s",
                         disturb(time, (trial) -> trial.cluster.links.lose(20))),
                 Fault.of("slow links for 15 s: 200 ms, or 128 kbit/s where the kernel has no netem",
                         disturb(time, (trial) -> trial.cluster.links.slow())));

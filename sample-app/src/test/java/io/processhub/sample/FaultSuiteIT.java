@@ -22,9 +22,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clusters of five real JVMs in network namespaces, put to one fault after the other. The
- * witness is outside: the target that the monitors call. Needs root and Debian's iproute2
- * and nftables. {@code -Dfaults.strategies} and {@code -Dfaults.form} choose what runs.
+ * Injects one fault after another into a cluster of five JVMs in network namespaces. The
+ * results are judged from outside the cluster, by the calls that the monitors' target
+ * server records. Requires root and the Debian packages iproute2 and nftables. {@code
+ * -Dfaults.strategies} and {@code -Dfaults.form} select what runs.
  */
 @Tag("root")
 class FaultSuiteIT {
@@ -47,8 +48,8 @@ class FaultSuiteIT {
         }
         catch (IOException ex) {
             String reason = "The fault suite did not run: it needs root, iproute2, nftables and network namespaces."
-                    + " HealingTest has split members inside one JVM, on Hazelcast's simulated network; freezes, one-way"
-                    + " cuts and loss were not tested on this machine.";
+                    + " HealingTest covers partitions within one JVM, on Hazelcast's simulated network. Pauses, one-way"
+                    + " partitions and packet loss were not tested on this machine.";
             write(reason + "\n");
             System.out.println(reason);
             Assumptions.abort(reason + " " + ex.getMessage());
@@ -67,15 +68,15 @@ class FaultSuiteIT {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("trials")
-    void noTwoMembersCallTheSameMonitorAndAllAreCalledAgainAfter(String strategy, Fault fault) throws Exception {
+    void monitorsNeverOverlapAndAllRecover(String strategy, Fault fault) throws Exception {
         FaultCluster whole = whole(strategy);
         FaultReport report = play(whole, strategy, fault);
         write(report.row(), StandardOpenOption.APPEND);
         System.out.print(report.details());
         SoftAssertions softly = new SoftAssertions();
-        assertWholeAgain(softly, report);
+        assertRecovered(softly, report);
         if (strategy.equals(FaultSuite.DIVERGENCE)) {
-            assertSeen(softly, report);
+            assertOverlapsAreDetected(softly, report);
         }
         else {
             assertOneAtATime(softly, report);
@@ -86,7 +87,9 @@ class FaultSuiteIT {
         softly.assertAll();
     }
 
-    /** What broke off in the middle leaves a cluster that nobody knows. */
+    /**
+     * Run a scenario. If it aborts, discard the cluster, because its state is unknown.
+     */
     private static FaultReport play(FaultCluster whole, String strategy, Fault fault) throws Exception {
         try {
             Trial trial = new Trial(whole);
@@ -99,16 +102,18 @@ class FaultSuiteIT {
         }
     }
 
-    private static void assertWholeAgain(SoftAssertions softly, FaultReport report) {
+    private static void assertRecovered(SoftAssertions softly, FaultReport report) {
         softly.assertThat(report.verdict().lost()).as("lost").isEmpty();
-        softly.assertThat(report.converged()).as("whole again").isNotEqualTo(Long.MAX_VALUE);
+        softly.assertThat(report.converged()).as("recovered").isNotEqualTo(Long.MAX_VALUE);
         if (report.fault().traits().isHarmless()) {
             softly.assertThat(report.verdict().starts()).as("moved or restarted").isEmpty();
         }
     }
 
-    /** Shows that the witness sees what quorum prevents. */
-    private static void assertSeen(SoftAssertions softly, FaultReport report) {
+    /**
+     * Assert that the suite detects the overlaps that a quorum strategy would prevent.
+     */
+    private static void assertOverlapsAreDetected(SoftAssertions softly, FaultReport report) {
         if (report.fault().traits().isSplit() && report.silent() > 0) {
             softly.assertThat(report.verdict().overlaps()).as("overlaps").isNotEmpty();
         }
@@ -122,14 +127,17 @@ class FaultSuiteIT {
         softly.assertThat(Duration.ofNanos(report.silent()))
             .as("silent after")
             .isLessThanOrEqualTo(LEASE.multipliedBy(12).dividedBy(10));
-        // of many that start at once, most make their first call some time within their
-        // interval
+        // When many monitors start at once, most delay their first call by up to one
+        // interval.
         softly.assertThat(Duration.ofNanos(report.takenOver()))
             .as("taken over after")
             .isLessThanOrEqualTo(report.fault().traits().takeover().plus(FaultCluster.INTERVAL));
     }
 
-    /** The cluster of this strategy; the first time, and after a failure, a new one. */
+    /**
+     * Return a healthy cluster for the strategy, starting one on first use or after a
+     * failure.
+     */
     private static FaultCluster whole(String strategy) throws IOException {
         FaultCluster current = cluster;
         if (current != null && clusterStrategy.equals(strategy)) {

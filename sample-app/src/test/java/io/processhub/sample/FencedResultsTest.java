@@ -26,7 +26,7 @@ class FencedResultsTest {
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
 
-    /** Keeps the database alive: it ends with its last connection. */
+    /** Keeps the in-memory database alive, which is dropped with its last connection. */
     private final SingleConnectionDataSource open = new SingleConnectionDataSource(this.url, true);
 
     private final JdbcClient jdbc = JdbcClient.create(this.open);
@@ -49,7 +49,7 @@ class FencedResultsTest {
     }
 
     @Test
-    void theSameAndALaterEpochReplaceIt() {
+    void sameOrLaterEpochReplacesResult() {
         store(5, 200);
         assertThat(store(5, 201)).isTrue();
         assertThat(store(6, 202)).isTrue();
@@ -57,14 +57,14 @@ class FencedResultsTest {
     }
 
     @Test
-    void anEarlierEpochIsRefusedAndChangesNothing() {
+    void earlierEpochIsRejectedAndChangesNothing() {
         store(5, 200);
         assertThat(store(4, 500)).isFalse();
         assertThat(row()).containsEntry("epoch", 5L).containsEntry("status", 200);
     }
 
     @Test
-    void monitorsAreFencedEachByItself() {
+    void monitorsAreFencedIndependently() {
         store(5, 200);
         assertThat(this.results.store(ChildKey.of("b"), 1, result(200))).isTrue();
     }
@@ -81,9 +81,9 @@ class FencedResultsTest {
         assertThat(new FencedResults(this.open).store(KEY, 4, result(500))).isFalse();
     }
 
-    /** Each with connections of its own, so that they really meet in the database. */
+    /** Each writer has its own connection, so the writes really race in the database. */
     @Test
-    void ofWritersAtTheSameTimeTheLaterEpochWins() throws Exception {
+    void highestEpochWinsAmongConcurrentWriters() throws Exception {
         FencedResults shared = new FencedResults(new DriverManagerDataSource(this.url));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int round = 0; round < 100; round++) {

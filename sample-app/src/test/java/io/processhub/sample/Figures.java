@@ -3,7 +3,7 @@ package io.processhub.sample;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What a scenario measured, as a small table on standard output. */
+/** Prints a scenario's measurements as a table. */
 final class Figures {
 
     private final String title;

@@ -22,7 +22,7 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void listShowsWhatTheRegistryKnows() {
+    void listShowsRegistryData() {
         this.api.postJson(json("a", "1s").replace("}", ",\"tags\":[\"x\",\"y\"]}"));
         JsonNode row = this.api.get("/monitors").list("monitors").findFirst().orElseThrow();
         assertThat(row.path("id").asString()).isEqualTo("a");
@@ -37,7 +37,7 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void listGoesOnWhereThePageBeforeEnded() {
+    void listContinuesAfterPreviousPage() {
         this.api.postJson(many(5));
         Api.Answer first = this.api.get("/monitors?limit=2");
         assertThat(idsOf(first)).containsExactly("m1", "m2");
@@ -48,7 +48,7 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void listOfATagHasPagesToo() {
+    void listByTagIsPaginated() {
         this.api.postJson(json("other", "1s"));
         this.api.postJson(many(3).replace("}", ",\"tags\":[\"odd\"]}"));
         assertThat(idsOf(this.api.get("/monitors?tag=odd&limit=2"))).containsExactly("m1", "m2");
@@ -58,12 +58,12 @@ class FindingMonitorsTest extends OneMemberTest {
 
     @ParameterizedTest
     @CsvSource({ "limit=0,limit: 0 (expected: from 1 to 1000)", "limit=1001,limit: 1001", "limit=x,Failed to convert" })
-    void limitsOutOfRangeAreRefused(String query, String detail) {
+    void limitsOutOfRangeAreRejected(String query, String detail) {
         problem(this.api.get("/monitors?" + query), 400, detail);
     }
 
     @Test
-    void reportTellsWhatTheMonitorFoundNewestFirst() {
+    void reportListsResultsNewestFirst() {
         this.api.postJson(json("a", "100ms"));
         await().until(() -> this.api.get("/monitors/a").list("results").count() > 2);
         JsonNode report = this.api.get("/monitors/a").body();
@@ -76,8 +76,8 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "/503, 503,", "/hangs, 0, no complete answer within 300 ms",
-            "/trickles, 0, no complete answer within 300 ms", "http://127.0.0.1:1/, 0, ConnectException" })
+    @CsvSource({ "/503, 503,", "/hangs, 0, No complete response within 300 ms",
+            "/trickles, 0, No complete response within 300 ms", "http://127.0.0.1:1/, 0, ConnectException" })
     void endpointsThatDoNotWorkAreReportedWithStatusOrError(String path, int status, @Nullable String error) {
         String url = path.startsWith("/") ? this.target.url(path) : path;
         this.api.postJson(json("a", "100ms").replace(this.target.url("/"), url));
@@ -91,7 +91,7 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void deletedMonitorsCallNoMoreAndAreNotFound() {
+    void deletedMonitorsStopCallingAndAreNotFound() {
         this.api.postJson(json("a", "100ms"));
         await().until(() -> this.target.calls().children().contains("a"));
         assertThat(this.api.delete("/monitors/a").status()).isEqualTo(204);
@@ -99,14 +99,14 @@ class FindingMonitorsTest extends OneMemberTest {
         this.api.postJson(json("b", "100ms"));
         await().until(() -> this.target.calls().byChild().getOrDefault("b", List.of()).size() > 3);
         assertThat(this.target.calls().after(deleted).children()).containsExactly("b");
-        problem(this.api.get("/monitors/a"), 404, "there is no monitor 'a'");
+        problem(this.api.get("/monitors/a"), 404, "Monitor 'a' does not exist");
         problem(this.api.delete("/monitors/a"), 404, "there is no child 'a'");
         problem(this.api.get("/monitors/" + "x".repeat(600)), 400, "child id: 600 characters");
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "EUR/USD", "Büro Köln", "東京", "a\\b", "50% off", "a;b?c#d&e+f" })
-    void everyRouteTakesIdsAsPeopleNameThings(String id) {
+    void everyRouteAcceptsIdsWithSpecialCharacters(String id) {
         Api.Answer started = this.api.postJson(json(id.replace("\\", "\\\\"), "1s"));
         assertThat(started.status()).as(started.text()).isEqualTo(201);
         String path = started.location();
@@ -130,11 +130,11 @@ class FindingMonitorsTest extends OneMemberTest {
         long resumed = System.nanoTime();
         assertThat(this.api.post("/monitors/a/resume", "application/json", "").status()).isEqualTo(204);
         await().until(() -> this.target.callsAfter(resumed).children().contains("a"));
-        problem(this.api.post("/monitors/nobody/pause", "application/json", ""), 404, "there is no monitor 'nobody'");
+        problem(this.api.post("/monitors/nobody/pause", "application/json", ""), 404, "Monitor 'nobody' does not exist");
     }
 
     @Test
-    void aPageCanHaveWhatTheMonitorsFound() {
+    void pageCanIncludeResults() {
         this.api.postJson(many(3));
         await().untilAsserted(() -> {
             Api.Answer page = this.api.get("/monitors?with=results&limit=2");
@@ -159,7 +159,7 @@ class FindingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void unknownPathsAndMethodsAreProblemsToo() {
+    void unknownPathsAndMethodsReturnProblemDetails() {
         problem(this.api.get("/no-such-path"), 404, "No static resource");
         problem(this.api.delete("/cluster"), 405, "Method 'DELETE' is not supported");
         problem(this.api.post("/actuator/processhub/uptime-monitor/stop", "application/json", "{\"id\":"), 400,

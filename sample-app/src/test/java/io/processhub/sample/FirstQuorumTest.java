@@ -8,7 +8,7 @@ import org.springframework.test.context.TestPropertySource;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member answers that waits for others since it started. */
+/** Tests the responses of a member that is still waiting for its first quorum. */
 @TestPropertySource(properties = { "processhub.partition-tolerance.strategy=static-quorum",
         "processhub.partition-tolerance.static-quorum.quorum-size=2" })
 class FirstQuorumTest extends OneMemberTest {
@@ -17,7 +17,7 @@ class FirstQuorumTest extends OneMemberTest {
     }
 
     @Test
-    void startsThatWaitedInVainSayWhatBecameOfEach() {
+    void startsThatTimeOutReportEachOutcome() {
         Api.Answer answer = this.api.postJson(json("late", "1s"));
         problem(answer, 503, "child 'late': no quorum, 1 of the 2 voting members");
         assertThat(answer.list("outcomes")).singleElement()
@@ -25,7 +25,7 @@ class FirstQuorumTest extends OneMemberTest {
     }
 
     @Test
-    void stopsAreRefused() {
+    void stopsAreRejected() {
         problem(this.api.delete("/monitors/late"), 503, "child 'late': no quorum, 1 of the 2 voting members");
     }
 

@@ -10,7 +10,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What monitors take along, and what they make of two of it. */
 class HistoryTest {
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -30,7 +29,7 @@ class HistoryTest {
     }
 
     @Test
-    void ofTwoHistoriesWithACommonPastEachResultIsKeptOnce() {
+    void mergeKeepsSharedResultsOnce() {
         History both = of(at(5), at(2), at(1)).with(of(at(4), at(3), at(2), at(1)).paused(true));
         assertThat(both.results()).containsExactly(at(5), at(4), at(3), at(2), at(1));
         assertThat(both.calls()).isEqualTo(4);
@@ -49,7 +48,7 @@ class HistoryTest {
     }
 
     @Test
-    void whatIsKeptIsReadAsItWas() {
+    void historySurvivesJsonRoundTrip() {
         CallResult[] results = { at(9), failed(8, "no route to 東京"), failed(7, "no route to 東京"), failed(6, ""),
                 new CallResult(Instant.ofEpochSecond(70), 503, 12, null), at(4), at(4) };
         History history = of(results).paused(true);
@@ -73,7 +72,7 @@ class HistoryTest {
     }
 
     @Test
-    void whatEarlierVersionsLeftInADatabaseIsReadWhole() {
+    void formatOfEarlierVersionsIsReadCompletely() {
         History history = of(new CallResult(Instant.EPOCH, 0, 2, "refused\nat once"), at(1));
         String kept = "{\"calls\":2,\"up\":1,\"paused\":false,\"results\":["
                 + "{\"time\":\"1970-01-01T00:00:00Z\",\"status\":0,\"millis\":2,\"error\":\"refused at once\"},"

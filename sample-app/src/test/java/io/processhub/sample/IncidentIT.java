@@ -26,15 +26,16 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A bad night of a cluster. The logs of its members, at the levels that users have, tell
- * what happened, when, and to which children. What was really done is printed.
+ * Runs a series of faults and verifies that the members' logs, at the default levels,
+ * show what happened, when, and to which children. The injected faults are printed for
+ * comparison.
  */
 @Tag("long")
 class IncidentIT {
 
     private static final String HUB = "/actuator/processhub/uptime-monitor/";
 
-    /** Children that run elsewhere by now, or again. */
+    /** Matches the log messages that list children that have moved or resumed. */
     private static final Pattern RUNNING = Pattern
         .compile("Children (?:moved from|are running again on) .*: \\d+ \\[(.*)]");
 
@@ -42,7 +43,7 @@ class IncidentIT {
 
     private Instant since = Instant.EPOCH;
 
-    /** A child that cannot do its work, on whichever member. */
+    /** A child that fails on every member. */
     @HubProcess("order-import")
     static class OrderImport implements ChildProcess<@Nullable Void> {
 
@@ -55,7 +56,7 @@ class IncidentIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void theLogsTellWhatHappenedWhenAndToWhichChildren() throws Exception {
+    void logsShowWhatHappenedWhenAndToWhichChildren() throws Exception {
         try (Net net = net();
                 FaultCluster cluster = new FaultCluster(net, "majority-quorum", "--processhub.restart.max-restarts=2",
                         "--spring.main.sources=" + OrderImport.class.getName())) {
@@ -77,7 +78,7 @@ class IncidentIT {
             return new Net(FaultCluster.SIZE);
         }
         catch (IOException ex) {
-            return Assumptions.abort("it needs root, iproute2, nftables and network namespaces: " + ex.getMessage());
+            return Assumptions.abort("Requires root, iproute2, nftables and network namespaces: " + ex.getMessage());
         }
     }
 
@@ -88,7 +89,7 @@ class IncidentIT {
         trial.kill(List.of(2));
         awaitLine(trial, "Member " + killed + " was lost");
         awaitRunning(trial, its);
-        begin("another one in its place");
+        begin("start of a replacement member");
         trial.replace(List.of(2));
         awaitLine(trial, "Member " + id(trial, 2) + " joined");
         awaitWhole(trial.cluster);
@@ -97,12 +98,12 @@ class IncidentIT {
     private void split(Trial trial) throws Exception {
         List<String> fewer = List.of(id(trial, 3), id(trial, 4));
         Set<String> its = callsOf(trial, fewer);
-        begin("the network is split, alone are " + fewer);
+        begin("network partition that isolates " + fewer);
         trial.split(Refusal.DROP, List.of(List.of(0, 1, 2), List.of(3, 4)));
         awaitLine(trial, "Quorum lost: ");
         fewer.forEach((member) -> awaitLine(trial, "Member " + member + " was lost"));
         awaitRunning(trial, its);
-        begin("it is whole again");
+        begin("end of the partition");
         trial.heal();
         awaitLine(trial, ": Quorum reached: ");
         awaitWhole(trial.cluster);
@@ -125,12 +126,15 @@ class IncidentIT {
         awaitRunning(trial, its);
     }
 
-    /** The others wait until somebody says that these are gone for good. */
+    /**
+     * Kill so many members that the rest must wait for an operator to reset the cluster
+     * size.
+     */
     private void reset(Trial trial) throws Exception {
         begin("kill -9 of " + id(trial, 0) + " and " + id(trial, 2));
         trial.kill(List.of(0, 2));
         awaitLine(trial, "Quorum lost: ");
-        begin("there are two members from now on");
+        begin("reset of the cluster size to two");
         ask(trial, 3, "reset-cluster-size", "{\"members\": 2}");
         awaitLine(trial, "reset the cluster size to 2 from endpoint user anonymous");
         awaitRunning(trial, trial.cluster.monitors);
@@ -173,7 +177,7 @@ class IncidentIT {
             .flatMap((line) -> Stream.of(line.group(1).split(", ")))).containsAll(children));
     }
 
-    /** What members have said since the last thing that was done. */
+    /** Return the log lines written since the current step began. */
     private Stream<String> news(Trial trial) {
         return trial.cluster.log().filter((line) -> {
             Matcher time = TIME.matcher(line);

@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What happens to packets on their way between members. Each fault takes the place of the
- * one before. Packets are dropped where they arrive, as by a firewall before the
- * receiver: the sender's own system does not know.
+ * Injects network faults between members. Each fault replaces the previous one. Packets
+ * are dropped at the receiver, as a firewall would drop them, so the sender's operating
+ * system does not notice.
  */
 final class Links {
 
@@ -24,13 +24,13 @@ final class Links {
         this.net = net;
     }
 
-    /** What becomes of a packet that may not pass. */
+    /** How a blocked packet is handled. */
     enum Refusal {
 
-        /** Nobody hears of it. */
+        /** The packet is discarded silently. */
         DROP("counter drop"),
 
-        /** Its sender is told at once; connections break. */
+        /** The sender receives a TCP reset, which closes the connection. */
         REJECT("meta l4proto tcp counter reject with tcp reset");
 
         private final String rule;
@@ -41,10 +41,10 @@ final class Links {
 
     }
 
-    /** One direction between two members. */
+    /** A one-way link between two members. */
     record Way(int from, int to) {
 
-        /** All ways between members of different groups, both directions. */
+        /** Return the links between members of different groups, in both directions. */
         static Set<Way> between(Collection<? extends Collection<Integer>> groups) {
             return groups.stream()
                 .flatMap((group) -> groups.stream()
@@ -53,7 +53,7 @@ final class Links {
                 .collect(Collectors.toSet());
         }
 
-        /** All ways from some members to others. */
+        /** Return the links from one group of members to another. */
         static Set<Way> oneWay(Collection<Integer> from, Collection<Integer> to) {
             return from.stream()
                 .flatMap((sender) -> to.stream().map((receiver) -> new Way(sender, receiver)))
@@ -62,7 +62,7 @@ final class Links {
 
     }
 
-    /** Lets nothing pass on these ways. */
+    /** Block the given links. */
     void cut(Set<Way> ways, Refusal refusal) throws IOException {
         rules((member) -> ways.stream()
             .filter((way) -> way.to() == member)
@@ -70,14 +70,14 @@ final class Links {
             .collect(Collectors.joining("\n")));
     }
 
-    /** Loses a share of all packets, by chance. */
+    /** Drop the given percentage of packets at random. */
     void lose(int percent) throws IOException {
         rules((member) -> "numgen random mod 100 < " + percent + " counter drop");
     }
 
     /**
-     * Delays packets: each by 200 ms where the kernel has netem; elsewhere only those
-     * that wait behind others, for up to 500 ms, on links of 128 kbit/s.
+     * Delay each packet by 200 ms. If the kernel lacks netem, limit the links to 128
+     * kbit/s instead, which delays queued packets by up to 500 ms.
      */
     void slow() throws IOException {
         Shell.run(this.net.members().mapToObj((member) -> {
@@ -86,7 +86,9 @@ final class Links {
         }).toList());
     }
 
-    /** How many packets the present fault has hit: one that hits none is none. */
+    /**
+     * Count the packets affected by the current fault, to verify that it had an effect.
+     */
     long hits() throws IOException {
         List<String> script = new ArrayList<>();
         this.net.members()
@@ -99,7 +101,7 @@ final class Links {
             .sum();
     }
 
-    /** Lets everything pass again. */
+    /** Remove all faults. */
     void heal() throws IOException {
         rules((member) -> "");
         Shell.run(this.net.members()

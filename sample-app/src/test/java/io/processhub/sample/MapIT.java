@@ -22,13 +22,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * The live map in a browser, served by separate JVMs. Its pictures are in
- * {@code target/screenshots}.
+ * Tests the dashboard in a browser, against members in separate JVMs. Screenshots are
+ * saved to {@code target/screenshots}.
  */
 class MapIT {
 
-    private static final String NO_BROWSER = "There is no chromium on the path, so nobody looks at the map;"
-            + " on Debian: apt-get install chromium (.ci/run does it)";
+    private static final String NO_BROWSER = "The dashboard is not tested because chromium is not on the PATH."
+            + " On Debian: apt-get install chromium (.ci/run does this).";
 
     private static final String ENDPOINT = "/actuator/processhub/uptime-monitor/";
 
@@ -63,7 +63,7 @@ class MapIT {
     }
 
     @Test
-    void itShowsThreeMembersAMoveAKillAndAMinority() throws Exception {
+    void showsThreeMembersAMoveAKillAndAMinority() throws Exception {
         try (SampleCluster cluster = new SampleCluster("map", "--processhub.partition-tolerance.strategy=static-quorum",
                 "--processhub.partition-tolerance.static-quorum.quorum-size=2")) {
             List<Node> nodes = cluster.start(3);
@@ -71,44 +71,44 @@ class MapIT {
             await().until(() -> !asked.api().get("/cluster").body().path("partitioned").asBoolean(true));
             importMonitors(asked, MONITORS);
             openMap(asked);
-            awaitStatus("3 members together, 90 monitors. Quorum: 2 needed, 3 visible.");
+            awaitStatus("3 members connected, 90 monitors. Quorum: 2 required, 3 visible.");
             await().until(() -> this.page.count("#ring .place") == MONITORS);
             this.page.screenshots("three-members");
-            keysReachEverything();
+            keyboardReachesAllControls();
             aMoveIsSeenAsItHappens(nodes);
             nodes.get(2).jvm().kill();
-            awaitStatus("2 members together, 90 monitors. Quorum: 2 needed, 2 visible.");
-            awaitText("#moves", "taken over, ran after");
-            awaitRest();
+            awaitStatus("2 members connected, 90 monitors. Quorum: 2 required, 2 visible.");
+            awaitText("#moves", "taken over, running after");
+            awaitAnimations();
             this.page.screenshots("after-a-kill");
             nodes.get(1).jvm().kill();
-            awaitStatus("No quorum: this member sees 1 of the 2 voting members that must be together.");
-            awaitText("#members", "not seen");
-            awaitRest();
+            awaitStatus("No quorum: this member sees 1 of the 2 required voting members.");
+            awaitText("#members", "unreachable");
+            awaitAnimations();
             this.page.screenshots("minority");
             assertNothingWentWrong(asked);
-            theEndpointsReasonIsShown();
+            endpointErrorIsShown();
         }
     }
 
     @Tag("long")
     @Test
-    void aMemberIsDrainedAfterAQuestion() throws Exception {
+    void memberIsDrainedAfterConfirmation() throws Exception {
         try (SampleCluster cluster = new SampleCluster("drained-map")) {
             Node asked = cluster.start(2).getFirst();
             importMonitors(asked, MONITORS);
             openMap(asked);
-            awaitStatus("2 members together, 90 monitors. No quorum is needed.");
+            awaitStatus("2 members connected, 90 monitors. No quorum is required.");
             aMonitorIsAddedSeenAndPausedByTheKeyboard();
-            aTelephoneShowsAllOfIt();
+            pageFitsOnAPhone();
             press("drain");
             await().until(() -> this.page.count("dialog[open]") == 1);
             press("go");
-            outcome("This member hands over ");
+            outcome("This member is handing over ");
             awaitStatus("This member has left the hub");
             awaitText("#moves", "drained by hot-swap");
             assertThat(this.page.evaluate("document.getElementById('drain').disabled").asBoolean()).isTrue();
-            awaitRest();
+            awaitAnimations();
             this.page.screenshots("drained");
             assertNothingWentWrong(asked);
         }
@@ -135,22 +135,23 @@ class MapIT {
         awaitText("#status", text);
     }
 
-    /** Waits until nothing moves in the picture. */
-    private void awaitRest() {
+    /** Wait until all animations have finished. */
+    private void awaitAnimations() {
         await().until(() -> this.page.evaluate("document.getAnimations().length").asInt() == 0
                 && this.page.count("#ring .moved") == 0);
     }
 
     /**
-     * From one end to the other, each with a visible focus; the question can be refused.
+     * Tab through the whole page, checking that the focus is always visible and that the
+     * drain dialog can be cancelled.
      */
-    private void keysReachEverything() {
+    private void keyboardReachesAllControls() {
         Set<String> reached = new LinkedHashSet<>();
         for (this.page.press("Tab"); !focused().isEmpty() && reached.add(focused()); this.page.press("Tab")) {
             assertThat(this.page.evaluate("getComputedStyle(document.activeElement).outlineStyle").asString())
                 .isNotEqualTo("none");
         }
-        assertThat(reached).contains("plan-join", "drain").filteredOn((name) -> name.startsWith("What if")).hasSize(3);
+        assertThat(reached).contains("plan-join", "drain").filteredOn((name) -> name.startsWith("Preview ")).hasSize(3);
         press("plan-join");
         assertThat(outcome("If another member joined"))
             .containsPattern("joined, [1-9]\\d* monitors of 90 would move to it");
@@ -168,7 +169,7 @@ class MapIT {
             .asString();
     }
 
-    /** Goes there by the keyboard, past the buttons of twenty monitors. */
+    /** Tab to an element, which may come after the buttons of twenty monitors. */
     private void goTo(String id) {
         for (int i = 0; i < 100 && !focused().equals(id); i++) {
             this.page.press("Tab");
@@ -187,7 +188,7 @@ class MapIT {
         goTo("name");
         this.page.type("a new one");
         this.page.press("Enter");
-        awaitText("#added", "a new one is monitored.");
+        awaitText("#added", "Now monitoring a new one.");
         awaitText("#monitors li .what", "503 from " + this.target.url("/503"));
         this.page.screenshots("monitors");
         press("Pause a new one");
@@ -199,7 +200,7 @@ class MapIT {
         await().until(() -> !this.page.text("#monitors").contains("a new one"));
     }
 
-    private void aTelephoneShowsAllOfIt() throws IOException {
+    private void pageFitsOnAPhone() throws IOException {
         this.page.resize(390, 844);
         assertThat(this.page.evaluate("document.documentElement.scrollWidth <= innerWidth").asBoolean()).isTrue();
         this.page.screenshots("telephone");
@@ -212,10 +213,10 @@ class MapIT {
     }
 
     /**
-     * The button is there for members that are seen; one may go just before it is
-     * pressed.
+     * Force a click on the disabled button of an unreachable member, which simulates a
+     * member that fails just before the click.
      */
-    private void theEndpointsReasonIsShown() {
+    private void endpointErrorIsShown() {
         this.page
             .evaluate("(b => { b.disabled = false; b.click(); })(document.querySelector('#members button:disabled'))");
         assertThat(outcome("Bad Request (400): leave: ")).contains("expected: boot id");
@@ -230,7 +231,7 @@ class MapIT {
             .orElseThrow();
         String body = "{\"id\": \"" + moving + "\", \"member\": \"" + nodes.getFirst().id() + "\"}";
         assertThat(nodes.getFirst().api().post(ENDPOINT + "move", "application/json", body).status()).isEqualTo(200);
-        awaitText("#moves", moving + "moved by hot-swap, ran after");
+        awaitText("#moves", moving + "moved by hot-swap, running after");
     }
 
     private void assertNothingWentWrong(Node node) {
@@ -243,7 +244,7 @@ class MapIT {
 
     @Tag("long")
     @Test
-    void manyAreCountedARefusalIsShownAndALostConnectionComesBack() throws Exception {
+    void showsCountsForManyMonitorsReportsErrorsAndReconnects() throws Exception {
         int port = FreePorts.first(1);
         try (SampleCluster cluster = new SampleCluster("lone-map",
                 "--management.endpoint.processhub.access=read-only")) {
@@ -255,13 +256,13 @@ class MapIT {
             this.page.screenshots("a-thousand");
             press("drain");
             press("go");
-            assertThat(outcome("Refused (405)")).contains("access=unrestricted");
+            assertThat(outcome("Rejected (405)")).contains("access=unrestricted");
             this.page.screenshots("refused");
             node.jvm().kill();
-            awaitStatus("Connection lost, trying again.");
+            awaitStatus("Connection lost. Reconnecting.");
             this.page.screenshots("lost");
             cluster.startAt(port);
-            awaitStatus("1 member, alone, 0 monitors. No quorum is needed.");
+            awaitStatus("1 member, 0 monitors. No quorum is required.");
             assertThat(this.page.evaluate("window.notReloaded").asBoolean()).isTrue();
         }
     }

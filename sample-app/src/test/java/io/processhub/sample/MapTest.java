@@ -19,10 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member serves to those who look at the map; {@link MapIT} looks at it. */
+/** Tests the dashboard's endpoints. {@link MapIT} tests the page in a browser. */
 class MapTest extends OneMemberTest {
 
-    /** As the README promises. */
+    /** The limit documented in the README. */
     private static final int MOST_DOTS = 300;
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -32,7 +32,7 @@ class MapTest extends OneMemberTest {
     MapTest() throws IOException {
     }
 
-    /** What a member tells, until it ends. */
+    /** Open a member's event stream, which ends when the member stops. */
     private Stream<JsonNode> events(String base) throws IOException, InterruptedException {
         HttpResponse<Stream<String>> answer = this.client
             .send(HttpRequest.newBuilder(URI.create(base + "/map/events")).build(), BodyHandlers.ofLines());
@@ -48,13 +48,13 @@ class MapTest extends OneMemberTest {
     }
 
     @Test
-    void thePageIsServedAndTheRootLeadsToIt() {
+    void pageIsServedAndRootRedirectsToIt() {
         assertThat(this.api.get("/map").text()).contains("<title>Uptime monitor</title>");
         assertThat(this.api.get("/").location()).endsWith("/map");
     }
 
     @Test
-    void whatIsNewIsToldUntilThereAreTooManyToShowEach() throws Exception {
+    void streamListsEachReplicaUpToTheLimit() throws Exception {
         try (Stream<JsonNode> events = events(this.api.base())) {
             Iterator<JsonNode> next = events.iterator();
             JsonNode empty = next.next();
@@ -106,11 +106,11 @@ class MapTest extends OneMemberTest {
     }
 
     /**
-     * Otherwise the web server would wait for the readers, here for longer than the test
-     * may take.
+     * If the stream stayed open, the graceful shutdown would wait for it for longer than
+     * the test timeout.
      */
     @Test
-    void whoWatchesDoesNotKeepAMemberFromEnding() throws Exception {
+    void openStreamDoesNotDelayShutdown() throws Exception {
         ConfigurableApplicationContext member = member("watched", "--spring.lifecycle.timeout-per-shutdown-phase=10m");
         try (Stream<JsonNode> events = events(base(member))) {
             Iterator<JsonNode> next = events.iterator();

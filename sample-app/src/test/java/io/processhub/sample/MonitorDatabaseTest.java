@@ -13,7 +13,7 @@ import org.springframework.test.context.TestPropertySource;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Monitors whose last results are kept in a database. */
+/** Tests storing the monitors' latest results in a database. */
 @TestPropertySource(properties = { "sample.database=jdbc:h2:mem:monitors;DB_CLOSE_DELAY=-1",
         "spring.application.name=monitor-database-test" })
 class MonitorDatabaseTest extends OneMemberTest {
@@ -34,7 +34,7 @@ class MonitorDatabaseTest extends OneMemberTest {
     }
 
     @Test
-    void monitorsGoOnWhileNothingCanBeStored(@Autowired DataSource database) {
+    void monitorsContinueWhileDatabaseWritesFail(@Autowired DataSource database) {
         this.api.postJson(json("b", "100ms"));
         JdbcClient jdbc = JdbcClient.create(database);
         await().until(() -> calls("b") > 0);

@@ -10,11 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * A network of namespaces on this machine, one for each member, numbered from 1. Each has
- * two links: {@code eth0} to the other members, through a switch in a namespace of its
- * own, which is where faults happen, and {@code ctl} to this JVM, which is never
- * disturbed. Goes away when it is closed, and with the JVM; what one that was killed left
- * behind is removed by the next.
+ * A network with one namespace per member, numbered from 1. Each namespace has two links.
+ * Faults are injected on {@code eth0}, which leads to the other members through a bridge
+ * in a separate namespace. The control link, {@code ctl}, leads to this JVM and is never
+ * disturbed.
+ * <p>
+ * The network is removed when it is closed or when the JVM exits. If the JVM is killed,
+ * the next run removes the leftovers.
  */
 final class Net implements AutoCloseable {
 
@@ -29,8 +31,8 @@ final class Net implements AutoCloseable {
     private final Thread atExit = new Thread(this::remove);
 
     /**
-     * Makes it.
-     * @throws IOException if this machine or this user cannot
+     * Create the network.
+     * @throws IOException if the machine or the current user cannot create namespaces
      */
     Net(int members) throws IOException {
         this.members = members;
@@ -72,22 +74,22 @@ final class Net implements AutoCloseable {
         return this.name + "-" + member;
     }
 
-    /** Command that runs another one where a member lives. */
+    /** Return the command prefix that runs a program in a member's namespace. */
     List<String> launcher(int member) {
         return List.of("ip", "netns", "exec", namespace(member));
     }
 
-    /** Where the other members reach this one. */
+    /** Return the address at which other members reach the member. */
     static String address(int member) {
         return "10.77.0." + member;
     }
 
-    /** Where this JVM reaches the member. */
+    /** Return the address at which this JVM reaches the member. */
     String controlAddress(int member) {
         return this.control + member;
     }
 
-    /** Where the members reach this JVM. */
+    /** Return the address at which members reach this JVM. */
     InetAddress here() throws IOException {
         return InetAddress.getByName(this.control + "254");
     }
@@ -121,7 +123,9 @@ final class Net implements AutoCloseable {
         remove(this.name);
     }
 
-    /** Frozen processes in it, too: they could not end with their parent. */
+    /**
+     * Remove a network and kill its processes. Paused ones cannot exit with their parent.
+     */
     private static void remove(String name) {
         try {
             Shell.run(List.of("for ns in $(ip netns list | grep -o '^" + name + "-[0-9]*'); do",
@@ -129,7 +133,7 @@ final class Net implements AutoCloseable {
                     "ip link del " + name + " 2>/dev/null || true"));
         }
         catch (IOException ex) {
-            System.err.println("network " + name + " is left behind: " + ex.getMessage());
+            System.err.println("Failed to remove network " + name + ": " + ex.getMessage());
         }
     }
 
@@ -140,7 +144,7 @@ final class Net implements AutoCloseable {
             Runtime.getRuntime().removeShutdownHook(this.atExit);
         }
         catch (IllegalStateException ending) {
-            // then it runs, and finds nothing
+            // The JVM is shutting down. The hook will run and find nothing to remove.
         }
     }
 

@@ -18,7 +18,7 @@ import static io.processhub.sample.Patience.await;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member answers while it sees too few others. */
+/** Tests the responses of a member that has no quorum. */
 @TestPropertySource(
         properties = { "processhub.cluster.join.mode=auto", "processhub.partition-tolerance.strategy=static-quorum",
                 "processhub.partition-tolerance.static-quorum.quorum-size=2",
@@ -33,15 +33,15 @@ class NoQuorumTest extends OneMemberTest {
     NoQuorumTest() throws IOException {
     }
 
-    /** For a second member to find the first, and nobody else. */
+    /** Use dedicated ports, so that a second member finds this member and no other. */
     @DynamicPropertySource
-    static void portsOfItsOwn(DynamicPropertyRegistry registry) {
+    static void dedicatedPorts(DynamicPropertyRegistry registry) {
         int port = FreePorts.first(10);
         registry.add(PORT, () -> port);
     }
 
     @Test
-    void startsAreRefusedAndTheAnswerSaysWhyAndWhatHelps() {
+    void startsAreRejectedWithReasonAndRemedy() {
         Api.Answer answer = this.api.postJson(json("a", "1s"));
         problem(answer, 503, WHY);
         assertThat(answer.detail()).contains("resetClusterSize");
@@ -51,25 +51,25 @@ class NoQuorumTest extends OneMemberTest {
     }
 
     @Test
-    void soAreImportsAndStops() {
+    void importsAndStopsAreRejected() {
         problem(this.api.postCsv("id,url,interval\na,http://a.example,1s\n"), 503, WHY);
         problem(this.api.delete("/monitors/a"), 503, WHY);
     }
 
     @Test
-    void lookupsAreAnsweredAndSayThatTheyMayBeOutOfDate() {
+    void lookupsSucceedAndAreMarkedStale() {
         for (String path : new String[] { "/monitors", "/monitors?tag=x", "/cluster" }) {
             Api.Answer answer = this.api.get(path);
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.stale()).as(path).isEqualTo("true");
         }
         Api.Answer unknown = this.api.get("/monitors/a");
-        problem(unknown, 404, "there is no monitor 'a'");
+        problem(unknown, 404, "Monitor 'a' does not exist");
         assertThat(unknown.stale()).isEqualTo("true");
     }
 
     @Test
-    void theClusterSaysHowManyMembersAreMissing() {
+    void clusterReportsVisibleAndRequiredMembers() {
         assertAlone(this.api.get("/cluster").body());
     }
 
@@ -80,7 +80,7 @@ class NoQuorumTest extends OneMemberTest {
     }
 
     @Test
-    void withQuorumNothingIsOutOfDate(@Autowired Environment environment) {
+    void lookupsAreNotMarkedStaleWithQuorum(@Autowired Environment environment) {
         try (ConfigurableApplicationContext second = secondMember(environment)) {
             await().untilAsserted(() -> {
                 Api.Answer answer = this.api.get("/cluster");
@@ -103,7 +103,7 @@ class NoQuorumTest extends OneMemberTest {
     }
 
     @Test
-    void otherPathsAndMethodsAreNoLookups() {
+    void otherPathsAndMethodsAreNotMarkedStale() {
         assertThat(this.api.get("/actuator/health").stale()).isEmpty();
         assertThat(this.api.postJson(json("a", "1s")).stale()).isEmpty();
     }

@@ -13,8 +13,8 @@ import org.springframework.web.util.UriUtils;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One member of a cluster of its own, without the demo, called over HTTP; all tests share
- * it and leave it empty.
+ * Base class for HTTP tests against a single member without the demo monitors. Tests
+ * share the member, so all monitors are removed after each test.
  */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = { "spring.application.name=one-member-test", "processhub.cluster.join.mode=single",
@@ -44,7 +44,7 @@ abstract class OneMemberTest {
         return this.api.monitors().map((monitor) -> monitor.path("id").asString()).toList();
     }
 
-    /** The only member of the cluster. */
+    /** Return the cluster's only member. */
     JsonNode member() {
         return this.api.get("/cluster").list("members").findFirst().orElseThrow();
     }

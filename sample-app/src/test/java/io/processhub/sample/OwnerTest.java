@@ -6,16 +6,16 @@ import org.junit.jupiter.api.Test;
 
 import static io.processhub.sample.StartingMonitorsTest.problem;
 
-/** Without a registry there is nobody whom a load balancer could reach. */
+/** Tests load-balanced routing when there is no service registry. */
 class OwnerTest extends OneMemberTest {
 
     OwnerTest() throws IOException {
     }
 
     @Test
-    void aMemberOutsideOfAnyRegistrySaysSo() {
+    void ownerRequestFailsWithoutServiceRegistry() {
         problem(this.api.get("/monitors/any/owner"), 503,
-                "service 'one-member-test' is not reached through the load balancer");
+                "Service 'one-member-test' is not reachable through the load balancer");
     }
 
 }

@@ -5,10 +5,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/**
- * How long tests wait for a condition before they fail; generous, for machines that are
- * busy.
- */
+/** Awaitility defaults, with a timeout that is generous enough for busy machines. */
 public final class Patience {
 
     private Patience() {

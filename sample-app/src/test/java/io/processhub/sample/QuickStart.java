@@ -16,12 +16,12 @@ import io.processhub.test.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Members start in two thirds of the time with what the JDK has kept of a first start. It
- * keeps classes from jars only, so those under test are put into some.
+ * Builds a JDK AOT cache, which cuts the startup time of members by a third. The cache
+ * supports only classes from jars, so the classes under test are packaged first.
  */
 final class QuickStart {
 
-    /** One for each build, which all its test JVMs share. */
+    /** One directory per build, shared by all its test JVMs. */
     private static final Path FOLDER = Path.of("target",
             "quick-start-" + System.getProperty("build.started", "pid" + ProcessHandle.current().pid()));
 
@@ -30,7 +30,7 @@ final class QuickStart {
     private QuickStart() {
     }
 
-    /** For a JVM that runs the classes under test: the cache and the class path. */
+    /** Return the JVM options that select the cache and the class path. */
     static List<String> options() {
         return OPTIONS;
     }
@@ -51,7 +51,7 @@ final class QuickStart {
             return Files.readAllLines(options);
         }
         catch (IOException | InterruptedException ex) {
-            throw new IllegalStateException("no cache of classes", ex);
+            throw new IllegalStateException("Failed to build the AOT cache", ex);
         }
     }
 
@@ -72,14 +72,14 @@ final class QuickStart {
         return jar;
     }
 
-    /** The application ends by itself when all its beans are there. */
+    /** Perform the training run, which exits once the context has been refreshed. */
     private static void learn(Path cache, String classPath) throws IOException, InterruptedException {
         Path log = FOLDER.resolve("start.log");
         List<String> command = new ArrayList<>(SampleJvm.java());
         command.addAll(List.of("-XX:AOTCacheOutput=" + cache, "-Dspring.context.exit=onRefresh", "-cp", classPath,
                 Tethered.class.getName(), "--server.port=0", "--processhub.cluster.port=" + FreePorts.first(10)));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("ends; log:%n%s", Files.readString(log)).isTrue();
+        assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("training run has exited; log:%n%s", Files.readString(log)).isTrue();
         assertThat(process.exitValue()).as("exit code; log:%n%s", Files.readString(log)).isZero();
         assertThat(cache).isNotEmptyFile();
     }

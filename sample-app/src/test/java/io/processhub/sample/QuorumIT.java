@@ -27,10 +27,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Three separate JVMs under each of the quorum strategies, of which some are frozen,
- * killed or stopped.
- */
+/** Pauses, kills and stops members of a three-JVM cluster under each quorum strategy. */
 @Tag("long")
 class QuorumIT {
 
@@ -48,7 +45,7 @@ class QuorumIT {
     static final Duration INTERVAL = Duration.ofMillis(200);
 
     @Test
-    void afterALongFreezeOldChildrenDoNotCallAndTheirWritesAreRefused() throws Exception {
+    void afterALongFreezeOldChildrenDoNotCallAndTheirWritesAreRejected() throws Exception {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists");
         database.start();
         String url = "jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/mem:fenced;DB_CLOSE_DELAY=-1";
@@ -56,8 +53,8 @@ class QuorumIT {
                 SampleCluster cluster = new SampleCluster("freeze",
                         with(MAJORITY, "--sample.timeout=2s", "--sample.database=" + url))) {
             List<Node> nodes = cluster.start(3);
-            // each call hangs, so that most monitors are about to write when they are
-            // frozen
+            // Every call hangs, so most monitors have a write pending when their member
+            // is paused.
             Set<String> monitors = importMonitors(nodes.getFirst(), target.url("/hangs"), 60);
             awaitSpread(cluster, monitors, 3);
             Node frozen = nodes.get(1);
@@ -90,7 +87,7 @@ class QuorumIT {
         }
     }
 
-    /** What a call found that was on its way when its member was frozen. */
+    /** Return the result of a call that was in flight when its member was paused. */
     private static CallResult lateResult() {
         return new CallResult(Instant.now(), 0, 30_000, "late");
     }
@@ -102,7 +99,7 @@ class QuorumIT {
     }
 
     @Test
-    void staticQuorumALoneMemberRefusesAndGoesOnWhenTheOthersDo() throws Exception {
+    void staticQuorumLoneMemberRejectsRequestsUntilOthersResume() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("static", with(STATIC, Refusals.HEALTH_DETAILS))) {
             List<Node> nodes = cluster.start(3);
@@ -124,7 +121,7 @@ class QuorumIT {
     }
 
     @Test
-    void dynamicQuorumWhoLeavesInOrderDoesNotCountAndWhoIsKilledDoes() throws Exception {
+    void dynamicQuorumShrinksAfterGracefulLeavesButNotAfterKills() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("dynamic", with(DYNAMIC, Refusals.HEALTH_DETAILS))) {
             List<Node> nodes = cluster.start(3);
@@ -167,7 +164,7 @@ class QuorumIT {
         }
     }
 
-    /** Starts one monitor after the other; what is refused or fails is not promised. */
+    /** Start monitors continuously and record the starts that were acknowledged. */
     private static void startUntil(AtomicBoolean over, SampleCluster cluster, Target target,
             List<String> acknowledged) {
         for (int i = 0; !over.get(); i++) {
@@ -181,7 +178,7 @@ class QuorumIT {
                 Trial.hold(Duration.ofMillis(100));
             }
             catch (RuntimeException ended) {
-                // this member has gone; the next one is asked for the next monitor
+                // The member has stopped. The next request goes to another member.
             }
         }
     }
@@ -207,9 +204,10 @@ class QuorumIT {
     }
 
     /**
-     * Waits until so many members run these monitors, and all agree on where. All of them
-     * vote by then: members that come run monitors a few seconds earlier, and are not
-     * missed if they are killed meanwhile.
+     * Wait until the monitors are spread over the given number of members, all members
+     * agree on the owners, and all are voters. A joining member runs monitors a few
+     * seconds before it becomes a voter, and killing it in that window would not affect
+     * the quorum.
      */
     static void awaitSpread(SampleCluster cluster, Collection<String> monitors, int members) {
         await().untilAsserted(() -> {
@@ -249,7 +247,7 @@ class QuorumIT {
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Every monitor is called, too. */
+    /** Assert that every monitor is running and that no two instances ever overlapped. */
     static void assertNeverTwoAtOnce(Target target, Set<String> monitors) {
         long now = System.nanoTime();
         await().until(() -> target.callsAfter(now).children().containsAll(monitors));

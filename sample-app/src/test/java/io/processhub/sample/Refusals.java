@@ -5,13 +5,13 @@ import java.time.Duration;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member without quorum answers, whoever asks for what. */
+/** Assertions on the responses of a member that has no quorum. */
 final class Refusals {
 
-    /** So that health says why. */
+    /** Makes the health endpoint include the reason. */
     static final String HEALTH_DETAILS = "--management.endpoint.health.show-details=always";
 
-    /** From the end of a lease. */
+    /** Maximum time from the expiry of a lease until the member rejects requests. */
     static final Duration AT_MOST = Duration.ofSeconds(1);
 
     private static final String WHY = "hub 'uptime-monitor' has no quorum on this member";
@@ -20,9 +20,9 @@ final class Refusals {
     }
 
     /**
-     * Starts and stops are refused, lookups are answered and say that they are stale, and
-     * health says why.
-     * @param monitor one that exists
+     * Assert that starts and stops are rejected, lookups succeed but are marked as stale,
+     * and the health endpoint gives the reason.
+     * @param monitor the ID of an existing monitor
      */
     static void assertAllOf(Api member, String monitor) {
         problem(member.postJson("{\"id\":\"refused\",\"url\":\"http://a.example\",\"interval\":\"1s\"}"), 503, WHY);

@@ -12,10 +12,7 @@ import tools.jackson.databind.JsonNode;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Members in JVMs of their own, in a cluster with a name and ports that no other test
- * uses.
- */
+/** A cluster of member JVMs, with a name and ports that no other test uses. */
 final class SampleCluster implements AutoCloseable {
 
     private static final int PORTS = 10;
@@ -31,30 +28,30 @@ final class SampleCluster implements AutoCloseable {
     private final List<Node> all = new ArrayList<>();
 
     /**
-     * A member.
+     * A member of the cluster.
      *
-     * @param jvm where it runs
-     * @param id boot id
-     * @param api its REST interface
+     * @param jvm the member's process
+     * @param id the boot ID
+     * @param api a client for the member's REST API
      */
     record Node(SampleJvm jvm, String id, Api api) {
     }
 
     /**
-     * Cluster without members.
-     * @param options arguments of every member
+     * Create a cluster without starting any members.
+     * @param options the arguments for every member
      */
     SampleCluster(String name, String... options) {
         this.name = name + "-" + this.port;
         this.options = List.of(options);
     }
 
-    /** Starts members at the same moment, and waits until all members see each other. */
+    /** Start members concurrently and wait until all members see each other. */
     List<Node> start(int count) throws IOException {
         return start(count, 0);
     }
 
-    /** Starts a member whose HTTP server has this port. */
+    /** Start a member with the given HTTP port. */
     Node startAt(int httpPort) throws IOException {
         return start(1, httpPort).getFirst();
     }
@@ -78,7 +75,7 @@ final class SampleCluster implements AutoCloseable {
         return arguments;
     }
 
-    /** The member in a JVM, once it listens. */
+    /** Wait until the JVM is listening and return its member. */
     static Node node(SampleJvm jvm) {
         Api api = jvm.api();
         String id = api.get("/cluster")
@@ -90,23 +87,23 @@ final class SampleCluster implements AutoCloseable {
         return new Node(jvm, id, api);
     }
 
-    /** Waits until every member that is alive sees this many. */
+    /** Wait until every live member sees the given number of members. */
     void awaitMembers(int count) {
         await().untilAsserted(() -> assertThat(nodes())
             .allSatisfy((node) -> assertThat(node.api().get("/cluster").list("members")).hasSize(count)));
     }
 
-    /** The members that are alive, eldest first. */
+    /** Return the live members, oldest first. */
     List<Node> nodes() {
         return this.all.stream().filter((node) -> node.jvm().isAlive()).toList();
     }
 
-    /** Whether all members say that each monitor runs where these callers say. */
+    /** Return whether every member's view of the owners matches the observed callers. */
     boolean agreesWith(Map<String, String> callers) {
         return nodes().stream().allMatch((node) -> callers.equals(owners(node)));
     }
 
-    /** Where each monitor runs, as this member sees it. */
+    /** Return the member that runs each monitor, according to the given member. */
     static Map<String, String> owners(Node node) {
         return node.api()
             .monitors()

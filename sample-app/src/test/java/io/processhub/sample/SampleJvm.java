@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A member in a JVM of its own. It ends with the test, also when the test's JVM dies. */
+/** A member in a separate JVM, which exits with the test even if the test's JVM dies. */
 final class SampleJvm implements AutoCloseable {
 
-    private static final Pattern ADDRESS = Pattern.compile("Uptime monitor listens on (\\S+)");
+    private static final Pattern ADDRESS = Pattern.compile("Uptime monitor is listening on (\\S+)");
 
     private static final int LONGEST_STOP_SECONDS = 60;
 
@@ -34,16 +34,16 @@ final class SampleJvm implements AutoCloseable {
     }
 
     /**
-     * Starts it from the classes under test. Hazelcast has fewer partitions to move when
-     * members come and go than the 271 that users have.
+     * Start a member from the classes under test. It uses 31 Hazelcast partitions instead
+     * of the default 271, which speeds up joins and leaves.
      */
     static SampleJvm start(String name, List<String> arguments) throws IOException {
         return start(List.of(), name, program("-Dhazelcast.partition.count=31"), arguments);
     }
 
     /**
-     * Starts it from the classes under test as users run it, by a command that becomes
-     * the JVM.
+     * Start a member from the classes under test with the default partition count,
+     * through a launcher command that {@code exec}s the JVM.
      */
     static SampleJvm startBy(List<String> launcher, String name, List<String> arguments) throws IOException {
         return start(launcher, name, program(), arguments);
@@ -56,7 +56,7 @@ final class SampleJvm implements AutoCloseable {
         return program;
     }
 
-    /** Starts it from the jar that users run, as they run it. */
+    /** Start a member from the packaged jar, as a user would. */
     static SampleJvm startJar(String name, List<String> arguments) throws IOException {
         return start(List.of(), name, List.of(Tethered.option(), "-jar", System.getProperty("sample.jar")), arguments);
     }
@@ -79,11 +79,11 @@ final class SampleJvm implements AutoCloseable {
                 "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
     }
 
-    /** Its REST interface, once it listens. */
+    /** Wait until the member is listening and return a client for its REST API. */
     Api api() {
         await().until(() -> !isAlive() || ADDRESS.matcher(log()).find());
         Matcher address = ADDRESS.matcher(log());
-        assertThat(address.find()).as("listens; log:%n%s", log()).isTrue();
+        assertThat(address.find()).as("member is listening; log:%n%s", log()).isTrue();
         return new Api(address.group(1));
     }
 
@@ -100,28 +100,31 @@ final class SampleJvm implements AutoCloseable {
         return this.process.isAlive();
     }
 
-    /** Sends SIGTERM. Not by the process itself, which would close the tether too. */
+    /**
+     * Send SIGTERM. {@code Process.destroy()} would also close standard input, which
+     * makes {@link Tethered} halt the JVM.
+     */
     void terminate() {
         this.process.toHandle().destroy();
     }
 
-    /** Sends SIGKILL. */
+    /** Send SIGKILL. */
     void kill() {
         this.process.toHandle().destroyForcibly();
     }
 
-    /** Sends SIGKILL to all by one command, so that they die at the same moment. */
+    /** Send SIGKILL to all JVMs with one command, so that they die simultaneously. */
     static void kill(Collection<SampleJvm> jvms) throws IOException {
         String pids = jvms.stream().map((jvm) -> String.valueOf(jvm.pid())).collect(Collectors.joining(" "));
         new ProcessBuilder("sh", "-c", "kill -9 " + pids).inheritIO().start().onExit().join();
     }
 
-    /** Sends SIGSTOP. */
+    /** Send SIGSTOP. */
     void pause() throws IOException {
         signal("STOP");
     }
 
-    /** Sends SIGCONT. */
+    /** Send SIGCONT. */
     void resume() throws IOException {
         signal("CONT");
     }
@@ -134,16 +137,16 @@ final class SampleJvm implements AutoCloseable {
         return this.process.pid();
     }
 
-    /** Waits until it has ended; answers its exit code. */
+    /** Wait for the JVM to exit and return its exit code. */
     int exitCode() throws InterruptedException {
-        assertThat(this.process.waitFor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)).as("ends; log:%n%s", log()).isTrue();
+        assertThat(this.process.waitFor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)).as("JVM has exited; log:%n%s", log()).isTrue();
         return this.process.exitValue();
     }
 
-    /** The exit code of one that has ended, and the last that it wrote. */
+    /** Describe the exit code and last log lines of a JVM that has exited. */
     String ending() {
         List<String> lines = log().lines().toList();
-        return "%s has ended with exit code %d:%n%s%n".formatted(this.log, this.process.exitValue(),
+        return "%s exited with code %d:%n%s%n".formatted(this.log, this.process.exitValue(),
                 String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size())));
     }
 

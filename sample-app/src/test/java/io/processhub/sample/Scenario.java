@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A cluster, what its monitors call, and what happens to both. */
+/** Applies changes to a cluster and measures their effect on the monitors' calls. */
 final class Scenario implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -34,21 +34,21 @@ final class Scenario implements AutoCloseable {
         this.figures = new Figures(title);
     }
 
-    /** Something that is done to the cluster. */
+    /** A change to the cluster. */
     interface Action {
 
         void perform() throws Exception;
 
     }
 
-    /** Imports monitors of this scenario's target, all with the same interval. */
+    /** Import monitors that call this scenario's target, all at the same interval. */
     void importMonitors(int count) {
         String file = IntStream.range(0, count)
             .mapToObj((i) -> String.format("site-%04d,%s,%dms%n", i, this.target.url("/" + i), INTERVAL.toMillis()))
             .collect(Collectors.joining("", "id,url,interval\n", ""));
         long begin = System.nanoTime();
         assertThat(this.cluster.nodes().getFirst().api().postCsv(file).status()).isEqualTo(201);
-        this.figures.add("import of " + count + ", answered after ms", millisSince(begin));
+        this.figures.add("import of " + count + ", response time ms", millisSince(begin));
         expectMonitors(count);
     }
 
@@ -57,8 +57,7 @@ final class Scenario implements AutoCloseable {
     }
 
     /**
-     * Waits until each monitor is called by a living member, and the registries of all
-     * members say by which.
+     * Wait until every monitor runs on a live member and all members agree on the owners.
      */
     Map<String, String> settled() {
         await().pollInterval(Duration.ofSeconds(1)).until(() -> {
@@ -74,7 +73,7 @@ final class Scenario implements AutoCloseable {
         return this.cluster.nodes().stream().map(SampleCluster.Node::id).collect(Collectors.toSet());
     }
 
-    /** Does something to a settled cluster, and waits until it is settled again. */
+    /** Apply an action to a settled cluster and wait until it has settled again. */
     Change change(String what, Action action) throws Exception {
         Map<String, String> before = settled();
         long begin = System.nanoTime();
@@ -91,16 +90,17 @@ final class Scenario implements AutoCloseable {
     }
 
     /**
-     * What followed an action.
+     * The effect of an action.
      *
-     * @param before caller of each monitor
-     * @param after caller of each monitor
-     * @param gaps milliseconds between the calls of the old and the new caller, sorted
-     * @param waits milliseconds from the action to the calls of the new caller, sorted
+     * @param before each monitor's member before the action
+     * @param after each monitor's member after the action
+     * @param gaps the sorted milliseconds between the old member's last call and the new
+     * member's first call
+     * @param waits the sorted milliseconds from the action to the new member's first call
      */
     record Change(Map<String, String> before, Map<String, String> after, List<Long> gaps, List<Long> waits) {
 
-        /** Monitors that changed their member. */
+        /** Return the monitors that moved to another member. */
         Set<String> moved() {
             return this.before.keySet()
                 .stream()
@@ -108,12 +108,12 @@ final class Scenario implements AutoCloseable {
                 .collect(Collectors.toSet());
         }
 
-        /** Monitors that were called by these members. */
+        /** Return the monitors that ran on the given members before the action. */
         Set<String> were(Set<String> members) {
             return of(this.before, members);
         }
 
-        /** Monitors that are now called by these members. */
+        /** Return the monitors that run on the given members after the action. */
         Set<String> are(Set<String> members) {
             return of(this.after, members);
         }
@@ -125,16 +125,14 @@ final class Scenario implements AutoCloseable {
                 .collect(Collectors.toSet());
         }
 
-        /**
-         * A quantile of the time by which the first call of the new member came too late.
-         */
+        /** Return a quantile of how late the new member's first call was. */
         long gap(double quantile) {
             return this.gaps.isEmpty() ? 0 : at(quantile, this.gaps) - INTERVAL.toMillis();
         }
 
         /**
-         * A quantile of the time from the beginning of the action to the first call of
-         * the new member.
+         * Return a quantile of the time from the start of the action to the new member's
+         * first call.
          */
         long waited(double quantile) {
             return this.waits.isEmpty() ? 0 : at(quantile, this.waits);
@@ -147,12 +145,12 @@ final class Scenario implements AutoCloseable {
     }
 
     /**
-     * No monitor was called by two members at once, or by an older right after a newer
-     * one.
+     * Assert that no monitor ran on two members at once, or with an older epoch after a
+     * newer one.
      */
     void assertNeverTwoAtOnce() {
         assertThat(this.target.calls().overlaps()).isEmpty();
-        this.figures.add("calls, all by one member at a time",
+        this.figures.add("total calls, none overlapping",
                 this.target.calls().byChild().values().stream().mapToInt(List::size).sum());
     }
 

@@ -5,15 +5,15 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Runs what only the system's own tools can do. */
+/** Runs shell scripts. */
 final class Shell {
 
     private Shell() {
     }
 
     /**
-     * Runs a script; answers what it printed.
-     * @throws IOException if a command of it fails; holds what it printed
+     * Run a script and return its output.
+     * @throws IOException if a command fails; the message includes the output
      */
     static String run(List<String> lines) throws IOException {
         Process shell = new ProcessBuilder("sh", "-e", "-s").redirectErrorStream(true).start();

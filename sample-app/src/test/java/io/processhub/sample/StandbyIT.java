@@ -15,14 +15,14 @@ import tools.jackson.databind.JsonNode;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Three separate JVMs whose monitors have a warm standby. */
+/** Tests monitors with a warm standby on three member JVMs. */
 @Tag("long")
 class StandbyIT {
 
     private static final int MONITORS = 300;
 
     @Test
-    void onlyTheActiveReplicaCallsAndTheOtherGoesOnWhenItIsKilled() throws Exception {
+    void onlyActiveReplicaCallsAndStandbyTakesOverAfterAKill() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("standby", "--spring.profiles.active=active-passive")) {
             List<Node> nodes = cluster.start(3);
@@ -46,7 +46,7 @@ class StandbyIT {
                 .count() == its.size());
             List<Long> waits = target.calls().after(0).waits(since);
             System.out.printf("%d monitors of a killed member were called again by their standby after p50 %d ms,"
-                    + " at the longest %d ms%n", its.size(), waits.get(waits.size() / 2), waits.getLast());
+                    + " max %d ms%n", its.size(), waits.get(waits.size() / 2), waits.getLast());
             awaitStandby(cluster, target, 2);
             assertThat(rows(nodes.getFirst())).allSatisfy((id, row) -> {
                 JsonNode old = Objects.requireNonNull(before.get(id));
@@ -65,8 +65,8 @@ class StandbyIT {
     }
 
     /**
-     * Waits until all members agree, and every monitor is called by its active replica
-     * while another one stands by.
+     * Wait until all members agree, and every monitor has an active replica that makes
+     * calls and a standby on another member.
      */
     private static void awaitStandby(SampleCluster cluster, Target target, int members) {
         cluster.awaitMembers(members);

@@ -19,8 +19,8 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a user sees who starts a member: the jar without arguments, and configurations
- * that cannot work.
+ * Tests starting a member as a user would: from the jar with default settings, and with
+ * invalid configurations.
  */
 class StartIT {
 
@@ -46,7 +46,7 @@ class StartIT {
     /** The service names resolve to loopback, so each member has its own port. */
     @Tag("long")
     @Test
-    void withTheSettingsOfTheComposeFileThreeMembersAreAQuorum() throws IOException {
+    void composeFileSettingsFormAQuorumOfThreeMembers() throws IOException {
         int port = FreePorts.first(3);
         String file = Files.readString(Path.of("..", "docs", "deploy", "compose.yaml"))
             .replace("one:5701", "one:" + port)
@@ -75,7 +75,7 @@ class StartIT {
 
     @Tag("long")
     @Test
-    void occupiedClusterPortEndsTheStartWithAReport() throws Exception {
+    void occupiedClusterPortFailsStartupWithAReport() throws Exception {
         try (ServerSocket occupied = new ServerSocket(FreePorts.first(1), 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(occupied.getLocalPort());
             String report = failing("occupied", "--processhub.cluster.join.mode=tcp",
@@ -86,7 +86,7 @@ class StartIT {
 
     @Tag("long")
     @Test
-    void unknownStrategyEndsTheStartWithAReportThatKnowsTheFileAndABetterName() throws Exception {
+    void unknownStrategyFailsStartupWithOriginAndSuggestion() throws Exception {
         Path file = Files.writeString(Path.of("target", "misspelt.yml").toAbsolutePath(), """
                 processhub:
                   distribution:

@@ -22,7 +22,7 @@ class StartingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void oneMonitorIsStartedAndCallsItsUrlSayingWhoItIs() {
+    void startedMonitorCallsItsUrlWithIdentifyingHeaders() {
         Api.Answer answer = this.api.postJson(json("one", "100ms"));
         assertThat(answer.status()).isEqualTo(201);
         assertThat(answer.location()).isEqualTo("/monitors/one");
@@ -34,7 +34,7 @@ class StartingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void severalMonitorsAreStartedByOneCallWhichSaysWhereEachOfThemRuns() {
+    void batchStartReportsMemberOfEachMonitor() {
         Api.Answer answer = this.api.postJson("[" + json("a", "1s") + "," + json("b", "PT1S") + "]");
         assertThat(answer.status()).isEqualTo(201);
         assertThat(answer.location()).isEqualTo("/monitors");
@@ -46,16 +46,16 @@ class StartingMonitorsTest extends OneMemberTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "UTF-8", "UTF-16LE", "UTF-16BE" })
-    void jsonIsReadAsWindowsSavesIt(String encoding) {
+    void jsonWithByteOrderMarkIsAccepted(String encoding) {
         byte[] file = ("\uFEFF[\r\n" + json("Büro 東京", "1s") + "\r\n]\r\n").getBytes(Charset.forName(encoding));
         assertThat(this.api.post("/monitors", "application/json", file).status()).isEqualTo(201);
         assertThat(ids()).containsExactly("Büro 東京");
     }
 
     @Test
-    void theModeIsRefusedWhereTheHubHasNoStandby() {
+    void modeIsRejectedWhenHubHasNoStandbys() {
         problem(this.api.post("/monitors?mode=active-passive", "application/json", json("one", "1s")), 400,
-                "mode: active-passive (expected: no mode, or members that were all started");
+                "mode: active-passive (expected: no mode, unless all members were started");
         problem(this.api.post("/monitors?mode=both", "application/json", json("one", "1s")), 400,
                 "mode: both (expected: active-passive)");
     }
@@ -85,26 +85,26 @@ class StartingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void wrongJsonIsRefusedAndNothingIsStarted() {
+    void invalidJsonIsRejectedAndNothingIsStarted() {
         problem(this.api.postJson("[" + json("a", "1s") + "," + json("b", "-1s") + "]"), 400,
                 "monitor 2: interval: -1s (expected: from 100ms to 1d)");
-        problem(this.api.postJson("[]"), 400, "no monitor (expected: an object");
+        problem(this.api.postJson("[]"), 400, "no monitors (expected: an object");
         problem(this.api.postJson("[null]"), 400, "monitor 1: null");
         problem(this.api.postJson(json("x".repeat(10_000), "1s")), 400, "monitor 1: id: xxx");
         problem(this.api.postJson(json(" ", "1s")), 400, "monitor 1: id: blank");
-        problem(this.api.postJson("{\"id\":"), 400, "body: no JSON, line 1");
+        problem(this.api.postJson("{\"id\":"), 400, "body: invalid JSON, line 1");
         problem(this.api.postJson(""), 400, "body: empty (expected: an object");
         assertThat(ids()).isEmpty();
     }
 
     @Test
-    void idsThatExistAreRefusedWithTheirHolderWhileTheOthersOfTheCallAreStarted() {
+    void existingIdsAreRejectedWithTheirHolderWhileOthersAreStarted() {
         this.api.postJson(json("a", "1s"));
         String holder = member().path("id").asString();
         Api.Answer alone = this.api.postJson(json("a", "1s"));
         problem(alone, 409, "child 'a' already exists, on " + holder);
         Api.Answer together = this.api.postJson("[" + json("a", "1s") + "," + json("b", "1s") + "]");
-        problem(together, 409, "1 of 2 monitors were not started; the first: child 'a' already exists");
+        problem(together, 409, "1 of 2 monitors were not started. First error: child 'a' already exists");
         assertThat(together.list("outcomes"))
             .extracting((outcome) -> outcome.path("id").asString() + " " + outcome.path("outcome").asString() + " on "
                     + outcome.path("member").asString())
@@ -113,7 +113,7 @@ class StartingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void otherMediaTypesAreRefused() {
+    void otherMediaTypesAreRejected() {
         problem(this.api.post("/monitors", "text/plain", "a"), 415, "Content-Type 'text/plain' is not supported");
         problem(this.api.post("/monitors/import", "application/json", "[]"), 415, "Content-Type");
     }
@@ -121,7 +121,7 @@ class StartingMonitorsTest extends OneMemberTest {
     @ParameterizedTest
     @ValueSource(strings = { "text/plain", "application/csv", "application/vnd.ms-excel",
             "application/x-www-form-urlencoded", "text/csv;charset=windows-1252", "multipart/form-data;boundary=x" })
-    void csvComesUnderManyNames(String type) {
+    void csvIsAcceptedWithCommonContentTypes(String type) {
         String file = "id,url,interval\na," + this.target.url("/") + ",1h\n";
         Api.Answer answer = this.api.post("/monitors/import", type,
                 type.startsWith("multipart")
@@ -133,12 +133,12 @@ class StartingMonitorsTest extends OneMemberTest {
     }
 
     @Test
-    void aBodyThatIsTooLongIsRefused() {
+    void oversizedBodyIsRejected() {
         problem(this.api.postCsv("x".repeat(16 * 1024 * 1024 + 1)), 413, "body: more than 16 MB");
     }
 
     @Test
-    void pagesOfOtherSitesStartNothing() throws Exception {
+    void crossSiteRequestsAreRejected() throws Exception {
         HttpRequest foreign = HttpRequest.newBuilder(URI.create(this.api.base() + "/monitors/import"))
             .header("Content-Type", "text/plain")
             .header("Sec-Fetch-Site", "cross-site")

@@ -19,7 +19,8 @@ import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Separate JVMs that are killed, stopped and frozen: what monitors know outlives them.
+ * Verifies that the monitors' state survives when member JVMs are killed, stopped or
+ * paused.
  */
 @Tag("long")
 class StateIT {
@@ -29,16 +30,17 @@ class StateIT {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     @Test
-    void whatMonitorsKeptSurvivesTheKillOfTheirMember() throws Exception {
+    void checkpointsSurviveAKill() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("kept", "--sample.checkpoint-interval=100ms",
-                        // the second kill does not wait for new backups
+                        // Two backups, because the second kill does not wait for new
+                        // ones.
                         "--processhub.cluster.backups=2")) {
             List<Node> nodes = cluster.start(3);
             startMonitors(nodes.getFirst(), target);
             Node victim = nodes.get(1);
             Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
-            // what was known is kept when the next call has been made
+            // The recorded state is checkpointed after the next call.
             awaitCalls(target, 2);
             nodes.get(1).jvm().kill();
             victim.jvm().exitCode();
@@ -51,7 +53,7 @@ class StateIT {
     }
 
     @Test
-    void whatMonitorsFoundGoesAlongWhenTheirMembersLeaveAndJoin() throws Exception {
+    void resultsAreHandedOverWhenMembersLeaveAndJoin() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("moved", "--sample.checkpoint-interval=1d")) {
             List<Node> nodes = cluster.start(2);
@@ -70,7 +72,7 @@ class StateIT {
     }
 
     @Test
-    void aMemberThatWasReplacedWhileItWasFrozenCannotBringBackWhatItKnew() throws Exception {
+    void resumedMemberCannotRestoreStaleState() throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("frozen", "--sample.checkpoint-interval=100ms",
                         "--processhub.partition-tolerance.strategy=majority-quorum",
@@ -96,7 +98,7 @@ class StateIT {
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
-    void aKillInTheMiddleOfAJoinCostsNeitherMonitorsNorWhatTheyKept(boolean newcomerDies) throws Exception {
+    void killDuringJoinLosesNeitherMonitorsNorCheckpoints(boolean newcomerDies) throws Exception {
         int many = 1500;
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("struck", "--sample.checkpoint-interval=100ms")) {
@@ -130,11 +132,11 @@ class StateIT {
             .mapToObj((i) -> String.format("{\"id\":\"m%d\",\"url\":\"%s\",\"interval\":\"%dms\"}", i, target.url("/"),
                     interval.toMillis()))
             .collect(Collectors.joining(",", "[", "]"));
-        // refused as long as there is no quorum
+        // The request is rejected until there is a quorum.
         await().until(() -> node.api().postJson(body).status() == 201);
     }
 
-    /** Waits until every monitor has called so often from now on. */
+    /** Wait until every monitor has made the given number of further calls. */
     private static void awaitCalls(Target target, int count) {
         long now = System.nanoTime();
         await().until(() -> {
@@ -144,15 +146,15 @@ class StateIT {
     }
 
     /**
-     * What a monitor knew at some time.
+     * A snapshot of a monitor's state.
      *
-     * @param calls how many it had made
-     * @param last when the last of them began
+     * @param calls the number of calls so far
+     * @param last when the latest call began
      */
     record Known(long calls, Instant last) {
     }
 
-    /** What every monitor knows, when each has called. */
+    /** Wait for each monitor to make calls, and then take a snapshot of its state. */
     static Map<String, Known> knownAfterCalls(Target target, Node asked) {
         awaitCalls(target, 2);
         Map<String, Known> known = new TreeMap<>();
@@ -164,7 +166,7 @@ class StateIT {
         return known;
     }
 
-    /** The first answer that comes from the monitor itself. */
+    /** Poll until the report includes results from the monitor's member. */
     private static Api.Answer report(Node asked, String monitor) {
         return await().pollDelay(Duration.ZERO)
             .until(() -> asked.api().get("/monitors/" + monitor),
@@ -176,9 +178,10 @@ class StateIT {
     }
 
     /**
-     * All that was known is known, wherever the monitors are by now. Later calls do not
-     * count: one that has lost its state would soon have as many again. A monitor tells
-     * of its last 20 only, so this is to be asked before it has made as many.
+     * Assert that the monitors still have their recorded state, wherever they now run.
+     * Calls made since the snapshot are subtracted, because a monitor that lost its state
+     * would soon reach the same count again. A monitor reports only its last 20 calls, so
+     * this check must run before it has made that many more.
      */
     static void assertKnown(Node asked, Map<String, Known> known) {
         known.forEach((monitor, before) -> {

@@ -14,10 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-/**
- * The endpoints that are monitored: one HTTP server that remembers who called when, by
- * which right.
- */
+/** The monitored HTTP server, which records the time, member and epoch of every call. */
 public final class Target implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -27,15 +24,15 @@ public final class Target implements AutoCloseable {
     private final HttpServer server;
 
     /**
-     * One call.
+     * A recorded call.
      *
-     * @param child monitor that called
-     * @param member member it ran on
-     * @param epoch fencing number it ran under
-     * @param incarnation which start of the monitor on its member it was
-     * @param asked when the monitor asked whether it may call; all JVMs of a machine
-     * share this clock
-     * @param nanos when it arrived
+     * @param child the monitor that made the call
+     * @param member the monitor's member
+     * @param epoch the monitor's epoch
+     * @param incarnation the monitor's incarnation on that member
+     * @param asked when the monitor checked {@code isActive()}, on the {@code nanoTime}
+     * clock that all JVMs of a machine share
+     * @param nanos when the call arrived
      */
     record Call(String child, String member, long epoch, int incarnation, long asked, long nanos) {
     }
@@ -62,8 +59,8 @@ public final class Target implements AutoCloseable {
     }
 
     /**
-     * The path says how: {@code /hangs} never, {@code /trickles} without an end,
-     * {@code /503} with that status.
+     * Respond according to the path: {@code /hangs} never responds, {@code /trickles}
+     * never completes its body, and {@code /503} returns that status.
      */
     private static void answer(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
@@ -89,12 +86,12 @@ public final class Target implements AutoCloseable {
         return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + path;
     }
 
-    /** What was called up to now. */
+    /** Return all calls so far. */
     Calls calls() {
         return Calls.of(this.calls.values().stream().flatMap(Collection::stream));
     }
 
-    /** What was called after a moment. */
+    /** Return the calls that arrived after the given time. */
     Calls callsAfter(long nanos) {
         return Calls
             .of(this.calls.values().stream().flatMap(Collection::stream).filter((call) -> call.nanos() > nanos));

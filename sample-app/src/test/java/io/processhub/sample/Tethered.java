@@ -9,10 +9,10 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
 /**
- * Ends a JVM with the process that started it, however that one ends: reads from standard
- * input, which its parent holds open and never writes to. The main class of members that
- * run the classes under test; an agent for others, which could not use
- * {@link QuickStart}.
+ * Halts a JVM when its parent process exits for any reason, by waiting for the end of
+ * standard input, which the parent holds open and never writes to. Serves as the main
+ * class for members that run the classes under test, and as a Java agent for the others.
+ * An agent is incompatible with {@link QuickStart}.
  */
 final class Tethered {
 
@@ -21,7 +21,7 @@ final class Tethered {
     private Tethered() {
     }
 
-    /** Option for the JVM that is to end. */
+    /** Return the JVM option that installs this class as an agent. */
     static String option() throws IOException {
         Path jar = Path.of("target", "members", "tether-" + ProcessHandle.current().pid() + ".jar");
         if (!Files.exists(jar)) {
@@ -58,7 +58,7 @@ final class Tethered {
             }
         }
         catch (IOException ex) {
-            // ends too
+            // Treat a read error as the end of the input.
         }
         Runtime.getRuntime().halt(PARENT_IS_GONE);
     }

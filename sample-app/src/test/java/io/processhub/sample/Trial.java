@@ -19,12 +19,12 @@ import org.awaitility.core.ConditionTimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * One fault, played to a cluster that is whole, until it is whole again. Members are
- * named by age: 0 is the eldest when the trial begins.
+ * One run of a fault, from a healthy cluster until the cluster has recovered. Members are
+ * identified by their age at the start of the run, with 0 as the oldest.
  */
 final class Trial {
 
-    /** A trial ends after this time even if the cluster is not whole again. */
+    /** Maximum time to wait for the cluster to recover. */
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
     private static final Duration TO_BE_CALLED = Duration.ofSeconds(5);
@@ -51,7 +51,7 @@ final class Trial {
         this.errors = cluster.errors();
     }
 
-    /** Something that is done to members one by one. */
+    /** An action on a single member. */
     interface Action {
 
         void perform(SampleJvm jvm) throws Exception;
@@ -62,7 +62,7 @@ final class Trial {
         return ages.stream().map(this.places::get).toList();
     }
 
-    /** Does it to some members, as fast as it can. */
+    /** Apply an action to the given members in quick succession. */
     void each(List<Integer> ages, Action action) throws Exception {
         List<SampleJvm> jvms = places(ages).stream().map(this.cluster::jvm).toList();
         this.struck = System.nanoTime();
@@ -72,14 +72,16 @@ final class Trial {
         this.healed = System.nanoTime();
     }
 
-    /** Kills members at the same moment. */
+    /** Kill the given members simultaneously. */
     void kill(List<Integer> ages) throws IOException {
         this.struck = System.nanoTime();
         SampleJvm.kill(places(ages).stream().map(this.cluster::jvm).toList());
         this.healed = System.nanoTime();
     }
 
-    /** Waits until these have ended, and starts their successors at the same moment. */
+    /**
+     * Wait for the given members to exit, and then start their replacements concurrently.
+     */
     void replace(List<Integer> ages) throws Exception {
         for (int place : places(ages)) {
             this.cluster.jvm(place).exitCode();
@@ -97,19 +99,19 @@ final class Trial {
         this.struck = System.nanoTime();
     }
 
-    /** Ends what happens to links, after making sure that something did. */
+    /** Verify that the network fault affected some packets, and then remove it. */
     void heal() throws IOException {
-        assertThat(this.cluster.links.hits()).as("packets that the fault has hit").isPositive();
+        assertThat(this.cluster.links.hits()).as("packets affected by the fault").isPositive();
         this.cluster.links.heal();
         this.healed = System.nanoTime();
     }
 
-    /** Lets the time pass. */
+    /** Wait for the given time. */
     static void hold(Duration time) {
         hold(System.nanoTime(), time);
     }
 
-    /** Lets the fault last as long. */
+    /** Wait until the fault has lasted for the given time. */
     void holdUntil(Duration time) {
         hold(this.struck, time);
     }
@@ -119,7 +121,9 @@ final class Trial {
             .until(() -> System.nanoTime() - begin >= time.toNanos());
     }
 
-    /** Waits until these call every monitor. Goes on if they do not. */
+    /**
+     * Wait until the given members run every monitor. A timeout is recorded, not thrown.
+     */
     void awaitTakeover(List<Integer> ages) {
         Set<String> ids = this.cluster.ids(places(ages));
         try {
@@ -134,7 +138,7 @@ final class Trial {
         }
     }
 
-    /** Waits until one of these calls every monitor; answers which. */
+    /** Wait until one of the given members runs every monitor, and return its age. */
     int awaitWinner(List<Integer> ages) {
         await(Duration.ofSeconds(30)).until(() -> ages.stream().anyMatch(this::callsAll));
         int winner = ages.stream().filter(this::callsAll).findFirst().orElseThrow();
@@ -146,7 +150,9 @@ final class Trial {
         return called(this.cluster.ids(places(List.of(age)))).equals(this.cluster.monitors);
     }
 
-    /** Monitors that one of these has called since the fault. */
+    /**
+     * Return the monitors that have made a call from the given members since the fault.
+     */
     private Set<String> called(Set<String> ids) {
         return this.cluster.target.callsAfter(this.struck)
             .byChild()
@@ -157,7 +163,9 @@ final class Trial {
             .collect(Collectors.toSet());
     }
 
-    /** Time from the fault to the first call that one of these makes after it. */
+    /**
+     * Return the time from the fault to the monitor's first call from the given members.
+     */
     private long firstCall(String monitor, Set<String> ids) {
         return this.cluster.target.callsAfter(this.struck)
             .byChild()
@@ -170,8 +178,8 @@ final class Trial {
     }
 
     /**
-     * Finds out how long after the fault these found a right of theirs valid for the last
-     * time. To be asked before the fault ends.
+     * Record how long after the fault {@code isActive()} last returned {@code true} on
+     * the given members. Must be called before the fault ends.
      */
     void noteSilence(List<Integer> ages) {
         Set<String> ids = this.cluster.ids(places(ages));
@@ -188,8 +196,9 @@ final class Trial {
     }
 
     /**
-     * Makes sure that these refuse to start and stop, and say why, if they must. Others
-     * may run what was theirs a moment before they say that they have no quorum.
+     * Under a quorum strategy, assert that the given members reject starts and stops with
+     * a reason. Waits briefly, because their monitors may be taken over just before they
+     * report the loss of quorum.
      */
     void assertRefused(List<Integer> ages) {
         if (this.cluster.needsQuorum()) {
@@ -200,7 +209,7 @@ final class Trial {
         }
     }
 
-    /** Waits until the cluster is whole again, and judges. */
+    /** Wait for the cluster to recover, and then evaluate the recorded calls. */
     FaultReport end(String strategy, Fault fault) {
         boolean whole = true;
         try {
@@ -218,7 +227,10 @@ final class Trial {
                 whole ? end - this.healed : Long.MAX_VALUE, end - this.begin, this.cluster.errors() - this.errors);
     }
 
-    /** A monitor that is on its way to another member is not lost yet. */
+    /**
+     * Wait for a call from every monitor, so that a moving monitor does not count as
+     * lost.
+     */
     private void awaitCalls(long since) {
         try {
             await(TO_BE_CALLED)

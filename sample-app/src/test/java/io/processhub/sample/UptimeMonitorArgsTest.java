@@ -17,7 +17,7 @@ class UptimeMonitorArgsTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "http://a.example", "https://a.example:8443/x?y=z", "HTTP://[::1]:80/", "self:/demo/ok" })
-    void urlsThatCanBeCalledAreTaken(String url) {
+    void validUrlsAreAccepted(String url) {
         assertThat(new Args(url, SECOND).url()).isEqualTo(url);
     }
 
@@ -28,9 +28,9 @@ class UptimeMonitorArgsTest {
             'http://a.example/a|b' | 'url: ''|'' after 18 characters (expected: %7C in its place)'
             127.0.0.1:8080/x       | url: Illegal character in scheme name (expected: http://host/path
             http:///path           | url: http:///path (expected: http://host/path
-            https://user:pass@a.example/ | url: has a user or a password, which everyone here could read
+            https://user:pass@a.example/ | url: contains credentials, which all users of this application could read
             """)
-    void whatIsWrongWithAUrlIsSaid(String url, String message) {
+    void errorExplainsWhyUrlIsInvalid(String url, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> new Args(url, SECOND))
             .withMessageStartingWith(message)
             .satisfies((ex) -> assertThat(ex.getMessage()).doesNotContain("pass@"));
@@ -39,20 +39,20 @@ class UptimeMonitorArgsTest {
     @ParameterizedTest
     @ValueSource(strings = { "a.example", "/path", "ftp://a.example", "http:a", "http://a.example:99999/", "self:demo",
             "mailto:a@b.example" })
-    void otherUrlsAreRefusedWithTheirValueAndWhatWasExpected(String url) {
+    void unsupportedUrlsAreRejectedWithValueAndExpectation(String url) {
         assertThatIllegalArgumentException().isThrownBy(() -> new Args(url, SECOND))
             .withMessage("url: " + url + " (expected: http://host/path, https://host/path or self:/path)");
     }
 
     @Test
-    void intervalsFromTheShortestToTheLongestAreTaken() {
+    void minimumAndMaximumIntervalsAreAccepted() {
         assertThat(new Args("self:/", Args.SHORTEST).interval()).hasMillis(100);
         assertThat(new Args("self:/", Args.LONGEST).interval()).hasDays(1);
     }
 
     @ParameterizedTest
     @CsvSource({ "PT-1S,-1s", "PT0S,0s", "PT0.099S,99ms", "PT24H1S,1d1s" })
-    void otherIntervalsAreRefusedWithTheirValueAndWhatWasExpected(Duration interval, String text) {
+    void intervalsOutOfRangeAreRejectedWithValueAndExpectation(Duration interval, String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> new Args("self:/", interval))
             .withMessage("interval: " + text + " (expected: from 100ms to 1d)");
     }

@@ -17,7 +17,7 @@ import org.springframework.core.env.StandardEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A monitor alone, without Spring and a cluster. */
+/** Tests a monitor without an application context or a cluster. */
 class UptimeMonitorTest {
 
     private static final SampleProperties PROPERTIES = new SampleProperties(false, Duration.ofSeconds(10),
@@ -55,12 +55,12 @@ class UptimeMonitorTest {
     }
 
     @Test
-    void itCallsAgainAndAgainAndTakesItsResultsAlong() {
+    void callsRepeatedlyAndHandsOverResults() {
         ChildTestKit first = monitor(bean()).start();
         await().until(() -> calls() > 2);
         first.move();
         History known = (History) first.states().getLast();
-        // the answer to the last one may have come too late
+        // The monitor may have stopped before the last response arrived.
         assertThat(known.calls()).isBetween(calls() - 1L, (long) calls()).isEqualTo(known.up());
         assertThat(known.results()).hasSize((int) Math.min(known.calls(), History.LONGEST));
         try (ChildTestKit second = monitor(bean()).state(known).start()) {
@@ -72,7 +72,7 @@ class UptimeMonitorTest {
     }
 
     @Test
-    void itWaitsWhileAsManyCallAsMay() {
+    void waitsWhileCallLimitIsReached() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         this.limit.bindTo(meters);
         CompletableFuture<Void> answers = new CompletableFuture<>();
@@ -87,9 +87,9 @@ class UptimeMonitorTest {
         }
     }
 
-    /** A move that is refused ends its run, and then it runs again. */
+    /** After a rejected move, the hub runs the same bean again. */
     @Test
-    void itGoesOnCallingWhenItRunsAgain() {
+    void resumesCallingWhenSameBeanRunsAgain() {
         UptimeMonitor bean = bean();
         try (ChildTestKit _ = monitor(bean).start()) {
             await().until(() -> calls() > 0);

@@ -12,35 +12,34 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the record of calls says of a time span. A monitor asks whether it may, then
- * calls, and the call arrives: between the first and the last it is in flight. So a call
- * by an old right may arrive after the first one by a newer right; but once that one has
- * arrived, no older right may be found valid any more.
+ * The analysis of the calls recorded during a time span.
+ * <p>
+ * A call is in flight from the monitor's {@code isActive()} check until it arrives. A
+ * call with an old epoch may therefore arrive after the first call with a newer epoch.
+ * Once that first call has arrived, however, no instance with an older epoch may pass the
+ * check.
  *
- * @param overlaps calls by a right that was found valid although a call by a newer one,
- * or by another member with the same one, had arrived
- * @param late longest time by which a call arrived after the first one by a newer right,
- * in milliseconds
- * @param gap longest time without a call of one monitor, minus its interval, in
+ * @param overlaps the calls that passed the check after a call with a newer epoch had
+ * arrived, or that share their epoch with another member's call
+ * @param late the longest time, in milliseconds, by which a call arrived after the first
+ * call with a newer epoch
+ * @param gap the longest time between a monitor's calls minus its interval, in
  * milliseconds
- * @param lost monitors that nobody calls for any more
- * @param starts each member, epoch and incarnation that was new
+ * @param lost the monitors that have stopped making calls
+ * @param starts the first call of each new combination of member, epoch and incarnation
  */
 record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, List<String> starts) {
 
-    /** A monitor that has missed as many calls as this is lost. */
+    /** A monitor counts as lost after missing this many calls. */
     static final int MISSED = 5;
 
-    /**
-     * A time span.
-     *
-     * @param begin on the clock of the record
-     * @param end on the clock of the record
-     */
+    /** A time span on the clock of the recorded calls. */
     record Span(long begin, long end) {
     }
 
-    /** Judges all monitors; the right that each had before the time span counts. */
+    /**
+     * Analyze all monitors, taking into account the epoch that each had before the span.
+     */
     static Verdict of(Calls calls, Set<String> children, Duration interval, Span span) {
         List<History> histories = children.stream()
             .map((child) -> new History(calls.byChild().getOrDefault(child, List.of()), span))
@@ -58,14 +57,14 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos));
     }
 
-    /** Monitors with calls that overlap. */
+    /** Return the monitors that have overlapping calls. */
     Set<String> overlapping() {
         return this.overlaps.stream()
             .map((overlap) -> overlap.substring(0, overlap.indexOf(':')))
             .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** What one monitor did, call by call. */
+    /** The analysis of one monitor's calls. */
     private static final class History {
 
         private final List<String> overlaps = new ArrayList<>();

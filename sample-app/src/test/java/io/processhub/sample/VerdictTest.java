@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Records with one planted fault each: a verdict that finds nothing proves nothing. */
+/**
+ * Verifies that {@link Verdict} detects each kind of violation in synthetic recordings.
+ */
 class VerdictTest {
 
     private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -19,7 +21,7 @@ class VerdictTest {
     private final List<Target.Call> calls = new ArrayList<>();
 
     @Test
-    void oneMemberAfterTheOtherIsFineAndSeenAsAStart() {
+    void cleanTakeoverCountsAsStartWithoutOverlap() {
         called("A", 1, 0, 1000);
         called("B", 2, 1100, 2000);
         Verdict verdict = verdict();
@@ -28,7 +30,7 @@ class VerdictTest {
     }
 
     @Test
-    void olderRightFoundValidAfterACallByANewerOneIsAnOverlap() {
+    void olderEpochActiveAfterCallWithNewerEpochIsAnOverlap() {
         called("A", 1, 0, 1000);
         called("B", 2, 800, 2000);
         assertThat(verdict().overlaps()).hasSize(2);
@@ -36,7 +38,7 @@ class VerdictTest {
     }
 
     @Test
-    void olderRightOfTheSameMemberIsAnOverlapToo() {
+    void olderEpochOnSameMemberIsAnOverlap() {
         called("A", 1, 0, 1000);
         called("A", 2, 800, 2000);
         assertThat(verdict().overlaps()).hasSize(2);
@@ -50,7 +52,7 @@ class VerdictTest {
     }
 
     @Test
-    void callThatWasInFlightIsNoOverlapButItsLatenessIsTold() {
+    void inFlightCallIsReportedAsLateButNotAsOverlap() {
         called("A", 1, 0, 1000);
         called("B", 2, 1100, 2000);
         call("A", 1, 1050, 1180);
@@ -59,7 +61,7 @@ class VerdictTest {
     }
 
     @Test
-    void gapIsToldWithoutTheIntervalWhereverItIs() {
+    void gapExcludesIntervalAnywhereInSpan() {
         called("A", 1, 0, 700);
         called("A", 1, 1600, 2000);
         assertThat(verdict().gap()).isEqualTo(800);
@@ -67,7 +69,7 @@ class VerdictTest {
     }
 
     @Test
-    void monitorThatNobodyCallsForTheLastFewIntervalsIsLost() {
+    void monitorWithoutRecentCallsIsLost() {
         called("A", 1, 0, 1400);
         assertThat(verdict().lost()).containsExactly("site");
         assertThat(verdict().gap()).isEqualTo(500);
@@ -87,7 +89,7 @@ class VerdictTest {
     }
 
     @Test
-    void whatHappenedBeforeTheTimeSpanIsNotToldAgainButTheRightAtItsBeginningCounts() {
+    void callsBeforeSpanOnlyDetermineInitialEpoch() {
         called("A", 1, 0, 900);
         called("B", 2, 450, 1000);
         called("A", 1, 1100, 2000);
@@ -95,7 +97,7 @@ class VerdictTest {
         assertThat(verdict(1050, 2001).overlaps()).hasSize(10);
     }
 
-    /** Calls every 100 ms, each 1 ms in flight. */
+    /** Record a call every 100 ms, each in flight for 1 ms. */
     private void called(String member, long epoch, long from, long to) {
         LongStream.iterate(from, (at) -> at <= to, (at) -> at + 100).forEach((at) -> call(member, epoch, at, at + 1));
     }

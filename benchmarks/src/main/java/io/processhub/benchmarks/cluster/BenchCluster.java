@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.test.FreePorts;
 
-/** Members of one hub in JVMs of their own, on loopback. */
+/** A cluster of member JVMs on the loopback interface. */
 final class BenchCluster implements AutoCloseable {
 
     private static final Duration LOOK = Duration.ofMillis(500);
@@ -43,7 +43,7 @@ final class BenchCluster implements AutoCloseable {
         this.name = "bench-" + ProcessHandle.current().pid() + "-" + CLUSTERS.incrementAndGet();
     }
 
-    /** Starts members at the same time; answers how long each took, in microseconds. */
+    /** Start members concurrently and return their startup times in microseconds. */
     List<Long> add(int count) throws IOException {
         List<MemberProcess> added = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -55,7 +55,7 @@ final class BenchCluster implements AutoCloseable {
         return micros;
     }
 
-    /** Starts one that is told something more. */
+    /** Start a member with an additional argument. */
     void add(String argument) throws IOException {
         MemberProcess member = launch(argument);
         this.members.add(member);
@@ -63,7 +63,7 @@ final class BenchCluster implements AutoCloseable {
         awaitMembers();
     }
 
-    /** Starts a member that is not counted as one of the cluster's. */
+    /** Start a member without adding it to {@link #members()}. */
     MemberProcess launch(String... more) throws IOException {
         int number = this.launched.size();
         Files.createDirectories(this.settings.logs());
@@ -78,8 +78,8 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /**
-     * Measures in its turn. Compilers go on after a step, and must not take their time
-     * from that of the next cluster.
+     * Run a step in this cluster's turn. The turn lasts until the members are idle, so
+     * that their JIT compilation does not take CPU time from the next cluster.
      */
     void inTurn(Turns.Step step) {
         if (!this.turns.areShared()) {
@@ -93,12 +93,14 @@ final class BenchCluster implements AutoCloseable {
         });
     }
 
-    /** For steps that are too short and too many to wait for compilers after each. */
+    /**
+     * Return the turns, for steps that are too short and frequent to wait for the JIT.
+     */
     Turns turns() {
         return this.turns;
     }
 
-    /** Until the members see each other, and may run children. */
+    /** Wait until the members see each other and may run children. */
     void awaitMembers() {
         all("members " + this.members.size());
     }
@@ -119,18 +121,18 @@ final class BenchCluster implements AutoCloseable {
         return this.members.getFirst();
     }
 
-    /** Tells all members, then collects their answers. */
+    /** Send a command to all members and collect their responses. */
     List<String> all(String command) {
         this.members.forEach((member) -> member.send(command));
         return this.members.stream().map(MemberProcess::receive).toList();
     }
 
-    /** The latest of the times that all members answer to what they were sent. */
+    /** Read a timestamp response from every member and return the latest. */
     long latestAnswer() {
         return this.members.stream().mapToLong((member) -> Long.parseLong(member.receive())).max().orElseThrow();
     }
 
-    /** Waits until all children run and none has moved for a while. */
+    /** Wait until all children are running and none has moved for a while. */
     Summary awaitSettled(int children) {
         Summary before = Summary.awaitRunning(this, children);
         LockSupport.parkNanos(SETTLED.toNanos());
@@ -139,9 +141,8 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the members use little processor time, as they do when nothing happens:
-     * compilers and garbage collectors go on for a while after much has happened. Goes on
-     * after ten seconds.
+     * Wait up to ten seconds for the members' CPU usage to drop. JIT compilation and
+     * garbage collection continue for a while after heavy activity.
      */
     void awaitIdle() {
         long end = System.nanoTime() + LONGEST_TO_IDLE.toNanos();
@@ -155,7 +156,7 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Nanoseconds of processor time that the members have used together. */
+    /** Return the total CPU time of all members in nanoseconds. */
     long cpu() {
         return all("cpu").stream().mapToLong(Long::parseLong).sum();
     }

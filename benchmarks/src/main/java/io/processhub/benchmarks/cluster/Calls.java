@@ -7,17 +7,19 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.benchmarks.report.Figure;
 
-/** Calls to children, and what a cluster costs without any. */
+/** Measures calls to children, and the CPU usage of an idle cluster. */
 final class Calls {
 
-    /** Of each figure, so that clusters that take turns meet the same machine. */
+    /**
+     * Each measurement is sliced, so that alternating clusters see the same conditions.
+     */
     private static final int SLICES = 15;
 
     private static final long SLICE_MILLIS = 200;
 
     /**
-     * Calls are made that long before any is measured: three JVMs on two processors have
-     * compiled those to other members after some twenty seconds.
+     * Three JVMs on two processors need about twenty seconds to JIT-compile the code for
+     * remote calls.
      */
     private static final long REMOTE_WARM_UP_MILLIS = 25_000;
 
@@ -25,10 +27,10 @@ final class Calls {
 
     private static final Duration LOOK = Duration.ofSeconds(5);
 
-    /** All that members do now and then is in it. */
+    /** Long enough to include all periodic work of the members. */
     private static final Duration IDLE = Duration.ofSeconds(15);
 
-    /** Compilers go on for a while after much has happened. */
+    /** Limits the wait for JIT compilation to subside. */
     private static final int MOST_LOOKS = 18;
 
     private final BenchCluster cluster;
@@ -45,7 +47,10 @@ final class Calls {
         measureWarm("local", LOCAL_WARM_UP_MILLIS);
     }
 
-    /** One caller takes other branches than many, which have to be compiled too. */
+    /**
+     * Warm up with both one and many callers, which take different code paths, and
+     * measure.
+     */
     private void measureWarm(String where, long millis) {
         this.cluster.inTurn(() -> {
             call(where, 1, millis / 10);
@@ -80,8 +85,8 @@ final class Calls {
     }
 
     /**
-     * What the members use while nothing happens, in hundredths of a processor, once it
-     * has ceased to sink.
+     * Measure the CPU usage of the idle cluster, in percent of one core, once it has
+     * stopped falling.
      */
     void none() {
         this.cluster.awaitIdle();
@@ -91,7 +96,7 @@ final class Calls {
             before = share;
             share = share(LOOK);
         }
-        this.samples.add("idle: processor time of all members", "% of a core", 100 * share(IDLE));
+        this.samples.add("idle: CPU time of all members", "% of a core", 100 * share(IDLE));
     }
 
     private double share(Duration time) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** Members that come and go while children run, and what the children notice of it. */
+/** Measures how children are affected when members join, leave or crash. */
 final class Changes {
 
     private static final Duration FIRST_MOVE = Duration.ofSeconds(15);
@@ -25,7 +25,7 @@ final class Changes {
         this.samples = samples;
     }
 
-    /** When a child last began and ended, on any of some members. */
+    /** When a child last started and stopped, on any member. */
     private record Times(long begin, long end) {
 
         Times and(Times other) {
@@ -35,8 +35,8 @@ final class Changes {
     }
 
     /**
-     * Kills one of three, and later others; each time another one joins in its place.
-     * @param age of the first one, 0 for the eldest
+     * Repeatedly kill one of three members and start a replacement.
+     * @param age the age of the first member to kill, with 0 as the oldest
      */
     void kills(int age) {
         for (int i = 0; i <= this.cluster.settings().repeats(); i++) {
@@ -49,8 +49,9 @@ final class Changes {
     }
 
     /**
-     * Hubs that are compared lose members of the same age, as the eldest has more to be
-     * taken over. Some peers give a newcomer nothing.
+     * Choose the member to kill. Hubs lose members of the same age, to be comparable,
+     * because more has to be taken over from the oldest. Ignite and Pekko lose the member
+     * with the most children after the first kill, because a new member may have none.
      */
     private int victim(int age, boolean first) {
         if (this.cluster.subject().isHub()) {
@@ -68,7 +69,7 @@ final class Changes {
     }
 
     /**
-     * Ends a member of a quiet cluster as kill -9 does, and waits until its children run
+     * Kill a member of an idle cluster with SIGKILL and wait until its children run
      * elsewhere.
      */
     private void kill(int index, String when) {
@@ -85,7 +86,7 @@ final class Changes {
         long lastBegin = Summary.awaitRunning(this.cluster, children).lastBegin();
         String what = "kill -9 of one of three, " + when + ": ";
         this.samples.millis(what + "all run again", lastBegin - killed);
-        this.samples.millis(what + "processor time of the others", (this.cluster.cpu() - cpu) / 1000);
+        this.samples.millis(what + "CPU time of the others", (this.cluster.cpu() - cpu) / 1000);
         if (isHub) {
             this.samples.millis(what + "seen by all", latest(this.cluster.all("changed")) - killed);
             this.samples.millis(what + "registered on every member", registered - killed);
@@ -97,7 +98,7 @@ final class Changes {
         return times.stream().mapToLong(Long::parseLong).max().orElseThrow();
     }
 
-    /** Lets a fourth member join, and leave in order. */
+    /** Add a fourth member and then shut it down gracefully. */
     void joinAndLeave() {
         this.cluster.awaitSettled(this.samples.children());
         this.cluster.inTurn(() -> join("join of a fourth"));
@@ -122,12 +123,15 @@ final class Changes {
         lastMoved(what + ": last child moved", summary, joined);
         double[] pauses = pauses(joined);
         this.samples.add(what + ": moved", "% of the children", 100.0 * pauses.length / children);
-        this.samples.add(what + ": moved, but not to it", "% of the children",
+        this.samples.add(what + ": moved between existing members", "% of the children",
                 100.0 * begunElsewhere(newcomer, joined) / children);
         this.samples.millis(what + ": pause of a child", pauses);
     }
 
-    /** Some peers look for a better place only now and then, some never. */
+    /**
+     * Wait for the first move, with a timeout: other systems rebalance periodically or
+     * never.
+     */
     private static void awaitFirstMove(MemberProcess newcomer) {
         long end = System.nanoTime() + FIRST_MOVE.toNanos();
         while (newcomer.ask("summary").startsWith("0 ") && System.nanoTime() - end < 0) {
@@ -144,7 +148,7 @@ final class Changes {
             .count();
     }
 
-    /** Some peers move nothing. */
+    /** Record the time of the last move, if any. Some systems move no children. */
     private void lastMoved(String what, Summary summary, long since) {
         if (summary.lastBegin() >= since) {
             this.samples.millis(what, summary.lastBegin() - since);
@@ -156,15 +160,15 @@ final class Changes {
         long began = Long.parseLong(times[0]);
         Summary summary = this.cluster.awaitSettled(this.samples.children());
         lastMoved("graceful leave of the fourth: last child moved", summary, began);
-        this.samples.millis("graceful leave of the fourth: ended", Long.parseLong(times[1]) - began);
+        this.samples.millis("graceful leave of the fourth: shutdown complete", Long.parseLong(times[1]) - began);
         this.samples.millis("graceful leave of the fourth: pause of a child", pauses(began));
         this.cluster.members().remove(leaver);
         leaver.end();
     }
 
     /**
-     * Microseconds between the end of a child and its new begin; less than none if they
-     * overlap.
+     * Return the microseconds between each moved child's stop and its next start. A value
+     * is negative if the two instances overlapped.
      */
     private double[] pauses(long since) {
         Map<String, Times> times = new HashMap<>();

@@ -17,13 +17,14 @@ import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
 
 /**
- * Measures clusters of three JVMs and a fourth. Runs of different subjects alternate,
- * forwards and backwards, so that whatever else the machine does meets all of them. A
- * subject and its earlier commits live at the same time, and take {@link Turns}.
+ * Measures clusters of three JVMs, plus a fourth for joins. Subjects run alternately in
+ * forward and reverse order, so that other load on the machine affects all of them
+ * equally. A subject and its variants from other commits run at the same time and take
+ * {@link Turns}.
  */
 public final class ClusterBenchmark {
 
-    /** Options and their defaults. */
+    /** The options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "strategies",
             "divergence,majority-quorum,hot-swap,handover,pekko,ignite", "only", String.join(",", Trial.PHASES), "heap",
             "512m", "gc", "Serial", "warmups", "15", "repeats", "1", "per-call", "1000000");
@@ -31,7 +32,7 @@ public final class ClusterBenchmark {
     private ClusterBenchmark() {
     }
 
-    /** Measures, and writes after each life of a cluster. */
+    /** Run the benchmark, updating the report after each cluster. */
     public static void measure(Options options, Report report) throws IOException {
         List<String> jvm = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         jvm.removeIf((flag) -> flag.startsWith("-Xm") || flag.startsWith("-XX:+Use"));
@@ -61,7 +62,10 @@ public final class ClusterBenchmark {
             .values());
     }
 
-    /** What fails ends one life, whose figures up to then stay, and not the others. */
+    /**
+     * Run the subjects side by side. A failure ends only that subject's run and keeps its
+     * samples so far.
+     */
     private static void play(List<String> names, Report report, Settings settings, int children, int run) {
         List<Subject> subjects = names.stream().map(Subject::named).toList();
         Iterator<Turns> all = Turns.of(names.size()).iterator();

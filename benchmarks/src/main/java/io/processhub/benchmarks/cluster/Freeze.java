@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A member that stands still until others have its children, and wakes up again. */
+/** Measures pausing a member until its children are taken over, and then resuming it. */
 final class Freeze {
 
     private static final Duration AWAKE = Duration.ofSeconds(10);
@@ -18,7 +18,7 @@ final class Freeze {
         this.samples = samples;
     }
 
-    /** Leaves the cluster in disorder. */
+    /** Run the measurement. The cluster cannot be used afterwards. */
     void measure() throws IOException {
         boolean isHub = this.cluster.subject().isHub();
         if (isHub) {
@@ -33,15 +33,15 @@ final class Freeze {
         LockSupport.parkNanos(AWAKE.toNanos());
         if (isHub) {
             String[] work = sleeper.ask("work " + woken).split(" ");
-            this.samples.add("SIGCONT: work done by old copies", "times", Double.parseDouble(work[0]));
-            this.samples.millis("SIGCONT: old copies work for", Long.parseLong(work[1]) - woken);
+            this.samples.add("SIGCONT: work done by old instances", "times", Double.parseDouble(work[0]));
+            this.samples.millis("SIGCONT: old instances keep working for", Long.parseLong(work[1]) - woken);
         }
         else {
-            this.samples.millis("SIGCONT: old copies work for", lastEnd(sleeper) - woken);
+            this.samples.millis("SIGCONT: old instances keep working for", lastEnd(sleeper) - woken);
         }
     }
 
-    /** Children that work ten times a second take the place of the others. */
+    /** Replace the idle children with children that do work ten times per second. */
     private void work() {
         int children = this.samples.children();
         this.cluster.first().ask("stop 0 " + children);
@@ -50,7 +50,10 @@ final class Freeze {
         Summary.awaitRunning(this.cluster, children);
     }
 
-    /** Children of peers work as long as they run. Now, if some have not ended. */
+    /**
+     * Return when the member's last child stopped, or the current time if some still run.
+     * Ignite and Pekko children count as working for as long as they run.
+     */
     private static long lastEnd(MemberProcess member) {
         String[] summary = member.ask("summary").split(" ");
         return summary[0].equals("0") ? Long.parseLong(summary[2]) : MemberProcess.now();

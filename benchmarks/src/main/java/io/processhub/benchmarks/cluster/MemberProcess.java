@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A member in a JVM of its own. Commands are answered in their order. */
+/** A member in a separate JVM, which responds to text commands in order. */
 final class MemberProcess {
 
     private final Process process;
@@ -37,8 +37,8 @@ final class MemberProcess {
     }
 
     /**
-     * Starts a member, without waiting for it.
-     * @param log takes what it logs
+     * Start a member without waiting for it.
+     * @param log the file for the member's log output
      */
     static MemberProcess launch(List<String> jvm, Subject subject, List<String> arguments, Path log)
             throws IOException {
@@ -50,7 +50,9 @@ final class MemberProcess {
         return new MemberProcess(new ProcessBuilder(command).redirectError(new File(log.toString())).start());
     }
 
-    /** Microseconds from the start of the JVM until the application was ready. */
+    /**
+     * Wait until the application is ready and return its startup time in microseconds.
+     */
     long awaitReady() {
         long ready = Long.parseLong(receive().split(" ")[1]);
         this.id = ask("id");
@@ -65,7 +67,7 @@ final class MemberProcess {
         this.commands.println(command);
     }
 
-    /** The answer to the oldest command that has none yet. */
+    /** Read the response to the oldest outstanding command. */
     String receive() {
         try {
             String answer = this.answers.readLine();
@@ -84,26 +86,26 @@ final class MemberProcess {
         return receive();
     }
 
-    /** Ends it as kill -9 does; answers when. */
+    /** Send SIGKILL and return the time at which it was sent. */
     long kill() {
         long now = now();
         this.process.destroyForcibly();
         return now;
     }
 
-    /** Sends its process a signal; answers when. */
+    /** Send a signal and return the time at which it was sent. */
     long signal(String name) throws IOException {
         long now = now();
         new ProcessBuilder("kill", "-" + name, String.valueOf(this.process.pid())).start().onExit().join();
         return now;
     }
 
-    /** Waits until it has ended by itself. */
+    /** Wait for the process to exit. */
     void awaitEnd() {
         this.process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
     }
 
-    /** Ends it if it has not ended, and waits until it has. */
+    /** Kill the process if it is still running, and wait for it to exit. */
     void end() {
         this.process.destroyForcibly();
         this.process.onExit().orTimeout(10, TimeUnit.SECONDS).join();

@@ -3,7 +3,7 @@ package io.processhub.benchmarks.cluster;
 import io.processhub.benchmarks.report.Figure;
 import io.processhub.benchmarks.report.Report;
 
-/** Takes what is measured in one life of a cluster. */
+/** Adds the samples of one cluster run to the report. */
 record Samples(Report report, String subject, int children) {
 
     void add(String what, String unit, double sample) {
@@ -14,12 +14,12 @@ record Samples(Report report, String subject, int children) {
         add(what, "ms", micros / 1000.0);
     }
 
-    /** Median, 99 of 100, and the longest. */
+    /** Add the median, the 99th percentile and the maximum. */
     void millis(String what, double[] micros) {
         if (micros.length > 0) {
             add(what + ", p50", "ms", Figure.quantile(micros, 0.5) / 1000);
             add(what + ", p99", "ms", Figure.quantile(micros, 0.99) / 1000);
-            add(what + ", longest", "ms", Figure.quantile(micros, 1) / 1000);
+            add(what + ", max", "ms", Figure.quantile(micros, 1) / 1000);
         }
     }
 

@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How members are started, and what is measured.
+ * The settings of the cluster benchmark.
  *
- * @param only phases of a life that are measured
- * @param jvm flags of each member's JVM
- * @param logs folder for what members log
- * @param warmups how often all children are started and stopped before they are started
- * by warm JVMs; 0 if they are not to be
- * @param repeats how often one life measures warm starts and stops, calls, and later
- * kills
- * @param perCall how many children are started or stopped by one call at most
+ * @param only the phases to measure
+ * @param jvm the JVM flags for each member
+ * @param logs the directory for the members' logs
+ * @param warmups how many times all children are started and stopped before the warm
+ * start is measured, or 0 to skip the warm start
+ * @param repeats how many times each cluster measures warm starts and stops, calls, and
+ * later kills
+ * @param perCall the maximum number of children that one call starts or stops
  */
 record Settings(List<String> only, List<String> jvm, Path logs, int warmups, int repeats, int perCall) {
 

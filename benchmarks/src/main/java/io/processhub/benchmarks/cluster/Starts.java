@@ -8,14 +8,14 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.benchmarks.report.Figure;
 
-/** Children that are started and stopped, and what they weigh. */
+/** Measures the time to start and stop children, and their memory usage. */
 final class Starts {
 
     private static final int WARM_UP = 3;
 
     private static final int SINGLE = 300;
 
-    /** Single starts before those that are measured. */
+    /** Number of single starts for warm-up. */
     private static final int FIRST_SINGLE = 3000;
 
     private static final Duration FORGOTTEN = Duration.ofSeconds(5);
@@ -32,13 +32,13 @@ final class Starts {
         this.children = samples.children();
     }
 
-    /** Leaves all children running. */
+    /** Measure bulk starts and stops, leaving all children running. */
     void measure() {
         long heap = heap().stream().mapToLong(Long::longValue).sum();
         this.cluster.inTurn(() -> start("fresh JVMs"));
-        perChild("heap per child, of all members", heap().stream().mapToLong(Long::longValue).sum() - heap);
+        perChild("heap per child, summed over all members", heap().stream().mapToLong(Long::longValue).sum() - heap);
         this.cluster.all("threads")
-            .forEach((threads) -> this.samples.add("platform threads of a member", "", Integer.parseInt(threads)));
+            .forEach((threads) -> this.samples.add("platform threads per member", "", Integer.parseInt(threads)));
         if (this.cluster.subject().isHub() && this.cluster.settings().warmups() > 0) {
             this.cluster.inTurn(() -> stop("fresh JVMs"));
             this.cluster.inTurn(() -> {
@@ -58,9 +58,9 @@ final class Starts {
     }
 
     /**
-     * Tells rows from children by a fourth member that has as many rows as the others,
-     * but next to no children. Others were there before: their frames are larger until
-     * they have been compiled.
+     * Measure the heap per registry record and per child. A fourth member with a tiny
+     * weight holds all records but almost no children, which separates the two. The
+     * warm-up is needed because stack frames are larger until the code is JIT-compiled.
      */
     void memory() throws IOException {
         this.cluster.add("--processhub.cluster.weight=0.0001");
@@ -74,13 +74,13 @@ final class Starts {
         List<Long> full = heap();
         long row = full.getLast() - empty.getLast();
         long all = full.stream().mapToLong(Long::longValue).sum() - empty.stream().mapToLong(Long::longValue).sum();
-        perChild("heap per row of the registry, of each member", row);
-        perChild("heap per child, of its member, without the row", all - full.size() * row);
+        perChild("heap per registry record, on each member", row);
+        perChild("heap per child, on its member, excluding the record", all - full.size() * row);
     }
 
     /**
-     * Once what has ended is gone for good: some of it is held until a time limit is
-     * over.
+     * Return the heap usage once it has stopped falling. Some data of stopped children is
+     * retained until a timeout expires.
      */
     private List<Long> emptyHeap() {
         List<Long> before = heap();
@@ -97,7 +97,7 @@ final class Starts {
         this.samples.add(what, "B", (double) bytes / this.children);
     }
 
-    /** Starts all children, and waits until they run and all members know. */
+    /** Start all children and wait until they run and every member's view shows them. */
     void start(String when) {
         long cpu = this.cluster.cpu();
         this.cluster.first()
@@ -113,7 +113,7 @@ final class Starts {
         long began = Long.parseLong(call[0]);
         if (!when.startsWith("for")) {
             this.samples.millis("start " + calls() + ", " + when, Math.max(registered, lastBegin) - began);
-            this.samples.millis("start " + calls() + ", " + when + ": processor time of all members",
+            this.samples.millis("start " + calls() + ", " + when + ": CPU time of all members",
                     (this.cluster.cpu() - cpu) / 1000);
         }
     }

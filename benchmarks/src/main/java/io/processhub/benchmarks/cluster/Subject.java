@@ -15,14 +15,14 @@ import io.processhub.benchmarks.peers.PekkoMember;
 import org.h2.tools.Server;
 
 /**
- * What a cluster is made of.
+ * A system and configuration to benchmark.
  *
- * @param name how it is chosen, and its column in the table
- * @param main class that runs as each member
- * @param jvm flags that its JVM needs besides those of all
- * @param arguments what makes a member of a hub one of this subject
- * @param child type of the children
- * @param phases what can be measured of it
+ * @param name the value of the {@code strategies} option, and the column in the report
+ * @param main the main class of each member
+ * @param jvm additional JVM flags
+ * @param arguments the application arguments that configure the hub
+ * @param child the child type
+ * @param phases the phases that the subject supports
  */
 record Subject(String name, Class<?> main, List<String> jvm, List<String> arguments, String child,
         List<String> phases) {
@@ -36,9 +36,10 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     private static final String HOT = "--processhub.migration.strategy=hot-swap";
 
     /**
-     * Named so: a strategy of partition tolerance; {@code patient}, whose members bear
-     * with long collections of each other; {@code hot-swap}, and with states
-     * {@code handover}; or a peer. {@code divergence@38d1d94} is a hub of that commit.
+     * Return the subject with the given name: a partition tolerance strategy, {@code
+     * patient} (a heartbeat timeout that tolerates long GC pauses), {@code hot-swap},
+     * {@code handover} (hot swap with state), {@code pekko} or {@code ignite}. A suffix,
+     * as in {@code divergence@38d1d94}, selects the library of that commit.
      */
     static Subject named(String name) {
         String kind = kind(name);
@@ -59,7 +60,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         };
     }
 
-    /** A name without its commit. */
+    /** Return the name without its commit suffix. */
     static String kind(String name) {
         return name.split("@", 2)[0];
     }
@@ -68,7 +69,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         return new Subject(name, MemberApplication.class, List.of(), List.of(arguments), child, phases);
     }
 
-    /** A server in this JVM, for as long as it lives. */
+    /** Start an H2 server that runs until this JVM exits, and return its URL. */
     private static String databaseUrl() {
         try {
             Path directory = Files.createTempDirectory("benchmark-database");
@@ -81,9 +82,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     }
 
     /**
-     * Ours. That of a hub is without Ignite, whose provider of caches Hazelcast would
-     * find, and has the library of another commit if the name has one: {@code run} has
-     * built it.
+     * Return the members' class path, based on this JVM's. For a hub, it excludes Ignite,
+     * whose JCache provider Hazelcast would pick up, and uses the library that {@code
+     * benchmarks/run} has built if the name specifies a commit.
      */
     String classPath() {
         String ours = System.getProperty("java.class.path");
@@ -102,7 +103,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         }
         Path jar = Path.of("target", "commits", parts[1] + ".jar");
         if (!Files.exists(jar) || !ours.contains(LIBRARY)) {
-            throw new IllegalArgumentException("no library for '" + this.name + "': start by benchmarks/run");
+            throw new IllegalArgumentException("The library for '" + this.name + "' has not been built. Use benchmarks/run.");
         }
         return Stream.of(ours.split(File.pathSeparator))
             .map((entry) -> entry.contains(LIBRARY) ? jar.toString() : entry)
@@ -113,7 +114,10 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         return this.main == MemberApplication.class;
     }
 
-    /** What a member is told: its cluster, the first port of that, and its number. */
+    /**
+     * Return a member's arguments for the given cluster name, first port and member
+     * number.
+     */
     List<String> arguments(String cluster, int port, int number) {
         if (!isHub()) {
             return List.of(cluster, String.valueOf(port), String.valueOf(number));

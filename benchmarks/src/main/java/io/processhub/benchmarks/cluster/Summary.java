@@ -4,20 +4,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What runs in a cluster.
+ * A summary of the children in a cluster.
  *
- * @param running how many children
- * @param lastBegin when the last one began
- * @param lastEnd when the last one ended
+ * @param running the number of running children
+ * @param lastBegin when a child last started
+ * @param lastEnd when a child last stopped
  */
 record Summary(long running, long lastBegin, long lastEnd) {
 
     private static final long PATIENCE_SECONDS = 300;
 
-    /** Times are those of the children: looking more often would only take their time. */
+    /**
+     * Children record their own timestamps, so faster polling would only cost CPU time.
+     */
     private static final long LOOK_NANOS = 10_000_000;
 
-    /** Of all members together, once so many children run. */
+    /** Wait until the given number of children is running and return the summary. */
     static Summary awaitRunning(BenchCluster cluster, int children) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         Summary summary = of(cluster);

@@ -3,15 +3,15 @@ package io.processhub.benchmarks.cluster;
 import java.io.IOException;
 
 /**
- * The end of a member as a deployment ends it, in a cluster of its own: SIGTERM to one of
- * two members, each of which has as many children as are measured, with their states. The
- * members have lived a little: others have come and gone.
+ * Measures a graceful shutdown as in a deployment, in a dedicated cluster. SIGTERM is
+ * sent to one of two members that each run the configured number of stateful children.
+ * Other members join and leave beforehand to warm up the JVMs.
  */
 final class Termination {
 
     private static final int GUESTS = 2;
 
-    private static final String WHAT = "SIGTERM of one of two that have as many each: ";
+    private static final String WHAT = "SIGTERM of one of two (children per member): ";
 
     private final Samples samples;
 
@@ -19,7 +19,7 @@ final class Termination {
         this.samples = samples;
     }
 
-    /** With a cluster that has no members yet. */
+    /** Run the measurement on a cluster that has no members yet. */
     void measure(BenchCluster cluster) throws IOException {
         int children = 2 * this.samples.children();
         cluster.add(2);
@@ -51,13 +51,13 @@ final class Termination {
         if (moved != had) {
             throw new IllegalStateException(moved + " of " + had + " children moved with their states");
         }
-        this.samples.add(WHAT + "children that moved, all with their states", "", (double) moved);
-        this.samples.millis(WHAT + "all run on the other", summary.lastBegin() - signalled);
+        this.samples.add(WHAT + "children moved with their state", "", (double) moved);
+        this.samples.millis(WHAT + "all running on the other member", summary.lastBegin() - signalled);
         leaver.awaitEnd();
-        this.samples.millis(WHAT + "its process has ended", MemberProcess.now() - signalled);
+        this.samples.millis(WHAT + "process exited", MemberProcess.now() - signalled);
     }
 
-    /** How often the children have moved, each by what its own state says. */
+    /** Return the total number of moves, as counted in the children's own state. */
     private static long moves(BenchCluster cluster) {
         return cluster.all("moves").stream().mapToLong(Long::parseLong).sum();
     }

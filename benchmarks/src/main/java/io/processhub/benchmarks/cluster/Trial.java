@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 
 import io.processhub.benchmarks.report.Report;
 
-/** The life of one cluster: the figures of each phase. */
+/** One run of a subject, which measures each selected phase. */
 final class Trial {
 
-    /** What can be measured of children without a state, in this order. */
+    /** The phases for stateless children, in execution order. */
     static final List<String> USUAL = List.of("memory", "start", "single", "ask", "idle", "kill", "join", "freeze");
 
-    /** What can be measured. */
+    /** All phases. */
     static final List<String> PHASES = Stream.concat(USUAL.stream(), Stream.of("sigterm")).toList();
 
-    /** Those that have clusters of their own. */
+    /** The phases that need a dedicated cluster. */
     private static final List<String> APART = List.of("memory", "sigterm");
 
     private final Settings settings;
@@ -35,8 +35,8 @@ final class Trial {
     }
 
     /**
-     * Plays it.
-     * @param run number of the run, which says who is killed
+     * Run the selected phases.
+     * @param run the number of the run, which determines the member to kill
      */
     void play(int run) throws IOException {
         List<String> phases = new ArrayList<>(this.subject.phases());

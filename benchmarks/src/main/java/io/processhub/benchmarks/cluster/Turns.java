@@ -7,9 +7,9 @@ import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 
 /**
- * The turns of one of some clusters that live at the same time, each driven by a thread
- * of its own through the same steps. The speed of a machine changes by the second, so
- * what is compared is measured one right after the other, while the others do nothing.
+ * Lets concurrent clusters take turns, each driven through the same steps by its own
+ * thread. Machine speed varies from second to second, so each step is measured on one
+ * cluster right after another while the other clusters are idle.
  */
 final class Turns implements AutoCloseable {
 
@@ -17,12 +17,12 @@ final class Turns implements AutoCloseable {
 
     private final int clusters;
 
-    /** Goes round, so that none is always the first. */
+    /** Rotates after each step, so that no cluster always goes first. */
     private int place;
 
     private boolean taking;
 
-    /** What a cluster does in its turn. */
+    /** A step that a cluster runs in its turn. */
     @FunctionalInterface
     interface Step {
 
@@ -36,18 +36,21 @@ final class Turns implements AutoCloseable {
         this.place = place;
     }
 
-    /** For each of so many clusters. */
+    /** Create one instance for each cluster. */
     static List<Turns> of(int clusters) {
         Phaser all = new Phaser(clusters);
         return IntStream.range(0, clusters).mapToObj((place) -> new Turns(all, clusters, place)).toList();
     }
 
-    /** Whether others would have to wait for a turn that is taken now. */
+    /** Return whether other clusters would have to wait for a turn taken now. */
     boolean areShared() {
         return this.clusters > 1 && !this.taking;
     }
 
-    /** Returns when all have had theirs. A step within a step is part of its turn. */
+    /**
+     * Run a step and return when all clusters have had their turn. A nested step runs
+     * within the current turn.
+     */
     void take(Step step) {
         if (this.taking) {
             run(step);
@@ -74,7 +77,7 @@ final class Turns implements AutoCloseable {
         }
     }
 
-    /** The others go on without this one, which may have failed. */
+    /** Withdraw this cluster, so that the others continue even if it has failed. */
     @Override
     public void close() {
         this.all.arriveAndDeregister();

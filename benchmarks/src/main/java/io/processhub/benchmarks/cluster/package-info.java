@@ -1,4 +1,4 @@
-/** Clusters of real JVMs, and what is measured with them. */
+/** Benchmarks that run clusters of separate JVMs. */
 @NullMarked
 package io.processhub.benchmarks.cluster;
 

@@ -9,21 +9,21 @@ import io.processhub.benchmarks.Options;
 import io.processhub.benchmarks.report.Report;
 
 /**
- * Starts more and more children on members that share this JVM. Sizes alternate, so that
- * whatever else the machine does meets all of them, and that no size has the warmest JVM.
+ * Starts increasing numbers of children on members that share this JVM. Sizes alternate,
+ * so that machine load and JIT warm-up affect all of them equally.
  */
 public final class GrowthBenchmark {
 
-    /** Options and their defaults. */
+    /** The options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "1000,10000,30000,100000", "members", "3",
             "warmups", "2");
 
     private GrowthBenchmark() {
     }
 
-    /** Measures, and writes after each number of members. */
+    /** Run the benchmark, updating the report after each cluster size. */
     public static void measure(Options options, Report report) throws IOException {
-        // so that whoever is last has no warmer code than the first
+        // Warm up first, so that the cluster size that runs last has no advantage.
         try (Members cluster = new Members(Collections.max(options.numbers("members")))) {
             options.numbers("children").forEach(cluster::startAndStop);
         }
@@ -53,10 +53,10 @@ public final class GrowthBenchmark {
     private static void add(Report report, String subject, int children, Members.Times times) {
         report.add("start in one call", subject, children, "ms", times.registered() / 1e6);
         report.add("start in one call: per child", subject, children, "µs", times.registered() / 1e3 / children);
-        report.add("start in one call: processor time per child", subject, children, "µs",
+        report.add("start in one call: CPU time per child", subject, children, "µs",
                 times.startCpu() / 1e3 / children);
         report.add("stop in calls of up to 10,000", subject, children, "ms", times.stopped() / 1e6);
-        report.add("stop in calls of up to 10,000: processor time per child", subject, children, "µs",
+        report.add("stop in calls of up to 10,000: CPU time per child", subject, children, "µs",
                 times.stopCpu() / 1e3 / children);
     }
 

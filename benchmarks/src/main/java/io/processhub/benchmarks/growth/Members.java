@@ -18,7 +18,7 @@ import io.processhub.test.FreePorts;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Members of one hub that share this JVM, each an application of its own. */
+/** Members of one hub in this JVM, each with its own application context. */
 final class Members implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -30,8 +30,9 @@ final class Members implements AutoCloseable {
     private final List<ProcessHubOperations> hubs = new ArrayList<>();
 
     /**
-     * Nanoseconds from the call until its answer, and until every member knew; and of
-     * processor time.
+     * Durations in nanoseconds: until the start returned, until every member's view
+     * showed all children, the start's CPU time, until the stop returned, and the stop's
+     * CPU time.
      */
     record Times(long answered, long registered, long startCpu, long stopped, long stopCpu) {
     }
@@ -48,7 +49,10 @@ final class Members implements AutoCloseable {
         await(() -> this.hubs.stream().allMatch((hub) -> hub.members().size() == count));
     }
 
-    /** Starts children in one call, waits until every member knows, and stops them. */
+    /**
+     * Start children in one call, wait until every member's view shows them, and stop
+     * them.
+     */
     Times startAndStop(int children) {
         List<String> ids = IntStream.range(0, children).mapToObj((i) -> "c" + i).toList();
         List<ChildSpec> specs = ids.stream().map((id) -> ChildSpec.of(id, "idle", null)).toList();
@@ -66,7 +70,10 @@ final class Members implements AutoCloseable {
         return new Times(answered, registered, startCpu, stopped, Cpu.used() - cpu - startCpu);
     }
 
-    /** In calls of a size that ends within the time that a stop has. */
+    /**
+     * Stop the children in batches that are small enough to finish within the stop
+     * timeout.
+     */
     private void stopAll(List<String> ids) {
         for (int from = 0; from < ids.size(); from += STOPPED_AT_ONCE) {
             this.hubs.getFirst()
@@ -91,7 +98,7 @@ final class Members implements AutoCloseable {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("not so after " + PATIENCE);
+                throw new IllegalStateException("Condition not met within " + PATIENCE);
             }
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
         }

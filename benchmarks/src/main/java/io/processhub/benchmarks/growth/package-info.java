@@ -1,4 +1,4 @@
-/** How costs grow with the number of children and members. */
+/** Measures how costs grow with the number of children and members. */
 @NullMarked
 package io.processhub.benchmarks.growth;
 

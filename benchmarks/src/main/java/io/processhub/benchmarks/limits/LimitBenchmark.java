@@ -15,13 +15,13 @@ import io.processhub.benchmarks.report.Figure;
 import io.processhub.benchmarks.report.Report;
 
 /**
- * What no hub can do without, as bare as it can be done, under the names of the figures
- * that it limits: a thread for each child, a row of each on every member, news of a
- * member's death, and a way there and back.
+ * Measures the minimum cost of the work that any hub must do: a thread per child, a
+ * registry record on every member, detecting a member's death, and a network round trip.
+ * Results use the row names of the cluster measurements for which they are a lower bound.
  */
 public final class LimitBenchmark {
 
-    /** Options and their defaults. */
+    /** The options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000");
 
     private static final int WARM_UP = 5;
@@ -33,7 +33,7 @@ public final class LimitBenchmark {
     private LimitBenchmark() {
     }
 
-    /** Measures. */
+    /** Run the benchmark. */
     public static void measure(Options options, Report report) throws Exception {
         report.begin("cluster");
         for (int children : options.numbers("children")) {
@@ -44,9 +44,9 @@ public final class LimitBenchmark {
                     double death = death();
                     double takeover = death + threads(children / 3);
                     if (run >= 0) {
-                        report.add("a thread for each child", LIMIT, children, "ms", threads);
-                        report.add("a row of each on three members", LIMIT, children, "ms", written);
-                        report.add("news of the end of a process", LIMIT, children, "ms", death);
+                        report.add("start one thread per child", LIMIT, children, "ms", threads);
+                        report.add("replicate one record per child to three members", LIMIT, children, "ms", written);
+                        report.add("detect a killed process", LIMIT, children, "ms", death);
                         report.add("start in one call, warm", LIMIT, children, "ms", threads + written);
                         report.add("kill -9 of one of three, later: all run again", LIMIT, children, "ms", takeover);
                         report.add("ask remote, 1 caller, p50", LIMIT, children, "µs", roundTrip());
@@ -60,7 +60,7 @@ public final class LimitBenchmark {
         return (System.nanoTime() - nanos) / 1e6;
     }
 
-    /** Until as many virtual threads run. */
+    /** Return the milliseconds until the given number of virtual threads is running. */
     private static double threads(int count) throws InterruptedException {
         CountDownLatch running = new CountDownLatch(count);
         List<Thread> threads = new ArrayList<>(count);
@@ -77,10 +77,7 @@ public final class LimitBenchmark {
         return millis;
     }
 
-    /**
-     * Median of the microseconds that one byte takes to another thread and back, over
-     * loopback.
-     */
+    /** Return the median round-trip time of one byte over loopback, in microseconds. */
     private static double roundTrip() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket there = new Socket(server.getInetAddress(), server.getLocalPort());
@@ -106,11 +103,11 @@ public final class LimitBenchmark {
             }
         }
         catch (IOException ex) {
-            // closed by the other side
+            // The other side has closed the connection.
         }
     }
 
-    /** From the end of a process until its connection is closed here. */
+    /** Return the milliseconds from killing a process until its connection closes. */
     private static double death() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Process process = new ProcessBuilder("bash", "-c",

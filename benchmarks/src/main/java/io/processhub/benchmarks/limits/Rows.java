@@ -13,7 +13,10 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.test.FreePorts;
 
-/** Three members of Hazelcast, each with a copy of one map, whose writer tells them. */
+/**
+ * Three Hazelcast members, each with a local copy of a map that is updated through a
+ * topic.
+ */
 final class Rows implements AutoCloseable {
 
     private static final long LOOK_NANOS = 100_000;
@@ -40,7 +43,9 @@ final class Rows implements AutoCloseable {
         }
     }
 
-    /** Milliseconds until all members have all rows, written in one call. */
+    /**
+     * Write entries in one call and return the milliseconds until all members have them.
+     */
     double write(int count) {
         Map<String, String> rows = IntStream.range(0, count)
             .boxed()

@@ -1,4 +1,4 @@
-/** What the machine allows. */
+/** Measures the lower bounds that the machine imposes on any hub. */
 @NullMarked
 package io.processhub.benchmarks.limits;
 

@@ -10,7 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** Callers of children, each of which makes its next call when the last was answered. */
+/**
+ * A closed-loop load generator: each caller waits for a response before its next call.
+ */
 public final class Callers {
 
     private static final int SAMPLES = 20_000;
@@ -19,7 +21,7 @@ public final class Callers {
 
     private final List<String> children;
 
-    /** Calls a child and waits for the answer. */
+    /** Calls a child and waits for the response. */
     @FunctionalInterface
     public interface Call {
 
@@ -35,7 +37,7 @@ public final class Callers {
         this.children = children;
     }
 
-    /** Calls per second, and the median of their nanoseconds. */
+    /** Return the calls per second and the median latency in nanoseconds. */
     String measure(int callers, long millis) throws Exception {
         long began = System.nanoTime();
         List<Calls> all = run(callers, millis);

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import io.processhub.benchmarks.report.Cpu;
 
 /**
- * Commands to a member, whatever it is a member of: a line of words on its standard
- * input, a line on its standard output. Children are named c0, c1 and so on.
+ * The command interface of a ProcessHub, Ignite or Pekko member. Each command is a line
+ * on standard input, and each response is a line on standard output. Children are named
+ * c0, c1 and so on.
  */
 public final class Console {
 
@@ -24,7 +25,7 @@ public final class Console {
 
     private final PrintStream answers = System.out;
 
-    /** Carries out a command; the words are its operands. */
+    /** Executes a command with the given arguments. */
     @FunctionalInterface
     public interface Command {
 
@@ -32,20 +33,20 @@ public final class Console {
 
     }
 
-    /** From now on, whatever else is printed goes to the standard error. */
+    /** Create the console and redirect all other output to standard error. */
     public Console() {
         System.setOut(System.err);
     }
 
-    /** Adds a command. */
+    /** Register a command. */
     public Console on(String name, Command command) {
         this.commands.put(name, command);
         return this;
     }
 
     /**
-     * Says that the member is ready, and obeys until nobody commands any more.
-     * @param call how a child is called
+     * Report that the member is ready, and execute commands until standard input closes.
+     * @param call the function that calls a child
      */
     public void obey(Journal journal, Callers.Call call) throws IOException {
         on("summary", (_) -> journal.summary());
@@ -63,7 +64,10 @@ public final class Console {
         Runtime.getRuntime().halt(0);
     }
 
-    /** Which children (local or remote), of how many, how many callers, how long. */
+    /**
+     * Measure calls. The arguments are {@code local} or {@code remote}, the number of
+     * children, the number of callers, and the duration in milliseconds.
+     */
     private static String ask(Journal journal, Callers.Call call, List<String> words) throws Exception {
         boolean local = words.get(0).equals("local");
         List<String> children = IntStream.range(0, Integer.parseInt(words.get(1)))

@@ -1,6 +1,6 @@
 package io.processhub.benchmarks.member;
 
-/** How a child is called by its interface. */
+/** The interface for typed calls to a child. */
 public interface Echo {
 
     String echo(String text);

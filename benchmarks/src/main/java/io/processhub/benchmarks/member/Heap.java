@@ -3,13 +3,13 @@ package io.processhub.benchmarks.member;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 
-/** Memory of this JVM. */
+/** Measures this JVM's heap usage. */
 final class Heap {
 
     private Heap() {
     }
 
-    /** Bytes in use after a collection. */
+    /** Return the bytes in use after a garbage collection. */
     static long used() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         memory.gc();

@@ -6,7 +6,7 @@ import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import org.jspecify.annotations.Nullable;
 
-/** Child that does nothing but be there, have it written down, and answer. */
+/** A child that only records its start and stop, and echoes calls. */
 @HubProcess("idle")
 class IdleChild implements ChildProcess<@Nullable Object>, MessageReceiver<String>, Echo {
 

@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * When the children of this member began and ended, and when its members changed. Times
- * are microseconds since 1970, so that those of all JVMs of a machine can be compared.
- * Its memory does not grow with the children, whose own is measured.
+ * Records when this member's children started and stopped, and when the membership
+ * changed. Times are microseconds since 1970, so they are comparable across the JVMs of a
+ * machine. The memory is preallocated so that it does not distort the measured heap per
+ * child.
  */
 public final class Journal {
 
@@ -27,24 +28,27 @@ public final class Journal {
 
     private final AtomicLong members = new AtomicLong();
 
-    /** The time. */
+    /** Return the current time in microseconds since 1970. */
     public static long now() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
-    /** A child begins. */
+    /** Record that a child has started. */
     public void begun(String child) {
         note(child, this.begins, this.lastBegin);
         this.running.incrementAndGet();
     }
 
-    /** A child ends. */
+    /** Record that a child has stopped. */
     public void ended(String child) {
         note(child, this.ends, this.lastEnd);
         this.running.decrementAndGet();
     }
 
-    /** Of children named c0, c1 and so on the times are kept. */
+    /**
+     * Record an event. Per-child times are stored only for children named c0, c1 and so
+     * on.
+     */
     private static void note(String child, AtomicLongArray times, AtomicLong last) {
         long now = now();
         last.accumulateAndGet(now, Math::max);
@@ -56,27 +60,30 @@ public final class Journal {
         }
     }
 
-    /** A member came or left. */
+    /** Record that a member has joined or left. */
     public void membersChanged() {
         this.members.set(now());
     }
 
-    /** Whether the child of this number runs here. */
+    /** Return whether the child with the given number is running on this member. */
     boolean isHere(int number) {
         return this.begins.get(number) > this.ends.get(number);
     }
 
-    /** Children that run, last begin, last end. */
+    /** Return the number of running children and the times of the last start and stop. */
     String summary() {
         return this.running.get() + " " + this.lastBegin.get() + " " + this.lastEnd.get();
     }
 
-    /** When a member last came or left. */
+    /** Return when a member last joined or left. */
     long members() {
         return this.members.get();
     }
 
-    /** Children that began or ended here since then, each as number:begin:end. */
+    /**
+     * List the children that started or stopped since the given time, as
+     * number:start:stop.
+     */
     String since(long time) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < KEPT; i++) {

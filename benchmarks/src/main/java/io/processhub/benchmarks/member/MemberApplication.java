@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** One member of a hub, which does what it is told, see {@link Console}. */
+/** A ProcessHub member that is controlled through a {@link Console}. */
 @SpringBootApplication(proxyBeanMethods = false)
 public class MemberApplication {
 
@@ -25,7 +25,7 @@ public class MemberApplication {
         return new Journal();
     }
 
-    /** Where members ask a database who of them counts. */
+    /** The arbiter database for the {@code database} strategy. */
     @Bean
     @ConditionalOnProperty("benchmark.database")
     DataSource database(@Value("${benchmark.database}") String url) {
@@ -51,7 +51,7 @@ public class MemberApplication {
         return Journal.now();
     }
 
-    /** Writes down when members come and leave. */
+    /** Records when members join and leave. */
     record Listener(Journal journal) {
 
         @EventListener

@@ -17,12 +17,12 @@ import io.processhub.Claim;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
 
-/** What a member of a hub does when told. */
+/** The console commands of a ProcessHub member. */
 final class MemberCommands {
 
     private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** Each look at the partitions is a call to every member. */
+    /** A slower poll interval, because checking partition safety calls every member. */
     private static final long RARE_LOOK_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -53,12 +53,12 @@ final class MemberCommands {
         return Integer.parseInt(words.get(index));
     }
 
-    /** How many children each call is for; all, unless said. */
+    /** Return the batch size argument, which defaults to all children in one call. */
     private static int perCall(List<String> words, int index) {
         return (words.size() > index) ? number(words, index) : Integer.MAX_VALUE;
     }
 
-    /** How many members were there before this one. */
+    /** Return the number of members that are older than this one. */
     private int age() {
         return List.copyOf(this.hazelcast.getCluster().getMembers())
             .indexOf(this.hazelcast.getCluster().getLocalMember());
@@ -69,7 +69,7 @@ final class MemberCommands {
                 && this.hazelcast.getPartitionService().isClusterSafe());
     }
 
-    /** When the first call was made, and when the last one was answered. */
+    /** Start children and return when the first call began and the last call returned. */
     private String start(int first, int count, String type, int perCall) {
         List<ChildSpec> specs = IntStream.range(first, first + count)
             .mapToObj((i) -> ChildSpec.of("c" + i, type, null))
@@ -92,7 +92,9 @@ final class MemberCommands {
         return began + " " + Journal.now();
     }
 
-    /** Nanoseconds of each of many starts, one awaited after the other. */
+    /**
+     * Start children one at a time and return the duration of each start in nanoseconds.
+     */
     private String single(int count) {
         List<String> ids = IntStream.range(0, count).mapToObj((i) -> "s" + i).toList();
         List<Long> nanos = new ArrayList<>();
@@ -105,14 +107,19 @@ final class MemberCommands {
         return nanos.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    /** When this member knew first that all run, on others than the one named. */
+    /**
+     * Return when this member's view first showed all children running, none of them on
+     * the given member.
+     */
     private long awaitRunning(int count, String notOn) {
         Predicate<Claim> isRunning = (claim) -> claim.state() == Claim.State.RUNNING
                 && !claim.member().value().equals(notOn);
         return awaitEach(count, (i) -> this.hub.activeReplica("c" + i).filter(isRunning).isPresent());
     }
 
-    /** Looks at what was not yet so only: the whole costs one look at each. */
+    /**
+     * Wait for a condition on each child, without rechecking children that have met it.
+     */
     private static long awaitEach(int count, IntPredicate condition) {
         int[] next = { 0 };
         return await(LOOK_NANOS, () -> {
@@ -123,12 +130,15 @@ final class MemberCommands {
         });
     }
 
-    /** When it was so first, to about the time between two looks. */
+    /**
+     * Wait for a condition and return when it was met, accurate to about one poll
+     * interval.
+     */
     private static long await(long lookNanos, BooleanSupplier condition) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("not so after " + PATIENCE);
+                throw new IllegalStateException("Condition not met within " + PATIENCE);
             }
             LockSupport.parkNanos(lookNanos);
         }

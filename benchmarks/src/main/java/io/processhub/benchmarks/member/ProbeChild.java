@@ -7,13 +7,13 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import org.jspecify.annotations.Nullable;
 
-/** Child that shows its context to whoever measures it. One per JVM. */
+/** A child that exposes its context to a benchmark. Only one may run per JVM. */
 @HubProcess("probe")
 public final class ProbeChild implements ChildProcess<@Nullable Object> {
 
     private static final CompletableFuture<ChildContext<@Nullable Object>> CONTEXT = new CompletableFuture<>();
 
-    /** What the child knows of itself, once it runs. */
+    /** Return a future that completes with the child's context once it runs. */
     public static CompletableFuture<ChildContext<@Nullable Object>> context() {
         return CONTEXT;
     }

@@ -8,7 +8,7 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import org.jspecify.annotations.Nullable;
 
-/** Does nothing, but has a state of one kilobyte. */
+/** An idle child with one kilobyte of state. */
 @HubProcess("stateful")
 final class StatefulChild extends IdleChild implements Handover<StatefulChild.Notes> {
 
@@ -16,7 +16,7 @@ final class StatefulChild extends IdleChild implements Handover<StatefulChild.No
 
     private Notes notes = new Notes("n".repeat(1000), 0);
 
-    /** State of a child. */
+    /** The child's state. */
     record Notes(String text, long moves) {
     }
 
@@ -24,7 +24,7 @@ final class StatefulChild extends IdleChild implements Handover<StatefulChild.No
         super(journal);
     }
 
-    /** How often those that run here have moved with their states. */
+    /** Return the total number of handovers of the children that run on this member. */
     static long moves() {
         return RUNNING.stream().mapToLong((child) -> child.notes.moves()).sum();
     }

@@ -9,7 +9,7 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import org.jspecify.annotations.Nullable;
 
-/** Child that works ten times a second, as long as it may. */
+/** A child that does work ten times per second while it is active. */
 @HubProcess("working")
 final class WorkingChild implements ChildProcess<@Nullable Object> {
 
@@ -19,7 +19,7 @@ final class WorkingChild implements ChildProcess<@Nullable Object> {
 
     private final Journal journal;
 
-    /** Something was done, by one that had begun then. */
+    /** A unit of work, with the start time of the instance that did it. */
     private record Work(long begun, long done) {
     }
 
@@ -27,7 +27,10 @@ final class WorkingChild implements ChildProcess<@Nullable Object> {
         this.journal = journal;
     }
 
-    /** How often those that had begun before then have worked since, and when last. */
+    /**
+     * Return how many units of work were done after the given time by instances that
+     * started before it, and the time of the last one.
+     */
     static String since(long time) {
         long[] done = WORK.stream()
             .filter((work) -> work.begun() < time && work.done() >= time)

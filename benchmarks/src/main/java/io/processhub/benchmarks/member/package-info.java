@@ -1,4 +1,4 @@
-/** A member of a cluster that is measured: a JVM that obeys lines of text. */
+/** The member application for benchmarks, which is controlled by text commands. */
 @NullMarked
 package io.processhub.benchmarks.member;
 

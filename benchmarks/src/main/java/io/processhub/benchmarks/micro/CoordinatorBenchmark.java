@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * What the decisions of a member cost, with everything it asks for done at once: a child
- * is started and runs, is stopped and ends.
+ * Measures the coordinator's cost of starting and stopping a child, with all effects
+ * executed immediately.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -45,7 +45,7 @@ public class CoordinatorBenchmark {
         this.cluster.settle();
     }
 
-    /** The cost of one child, of a thousand in one call. */
+    /** Start and stop a thousand children, in one call each. The score is per child. */
     @Benchmark
     @OperationsPerInvocation(CHILDREN)
     public void startAndStop() {

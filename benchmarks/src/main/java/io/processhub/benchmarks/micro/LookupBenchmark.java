@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What a lookup costs beside that in a map with the same keys. */
+/** Compares hub lookups with lookups in a plain map that has the same keys. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -40,7 +40,7 @@ public class LookupBenchmark {
         return IntStream.range(0, OneHub.CHILDREN).mapToObj((i) -> prefix + i).toList();
     }
 
-    /** Not in the order in which they came into any map. */
+    /** Shuffle the names, so that lookups do not follow the insertion order. */
     private static List<String> shuffled(String prefix) {
         List<String> names = new ArrayList<>(names(prefix));
         Collections.shuffle(names, new Random(1));
@@ -48,15 +48,15 @@ public class LookupBenchmark {
     }
 
     /**
-     * With other strings of the same text, as a hub has them: the same would be found
-     * without a look at it.
+     * Fill the map with equal but distinct strings, as in a hub. Identical strings would
+     * match without a comparison of their contents.
      */
     @Setup
     public void fill() {
         names("c").forEach((name) -> this.map.put(name, name.length()));
     }
 
-    /** Names in turn, so that not one place of memory is always at hand. */
+    /** Cycle through the names, so that lookups do not always hit the CPU cache. */
     private String next(List<String> names) {
         this.next = (this.next + 1) % OneHub.CHILDREN;
         return names.get(this.next);
@@ -83,8 +83,8 @@ public class LookupBenchmark {
     }
 
     /**
-     * Of a child that is at hand: what the call itself costs, not the memory, and not the
-     * waking of a platform thread.
+     * Measure the cost of a call itself. Calling a single child from a virtual thread
+     * excludes cache misses and the wake-up of a platform thread.
      */
     @Benchmark
     @OperationsPerInvocation(CALLS)

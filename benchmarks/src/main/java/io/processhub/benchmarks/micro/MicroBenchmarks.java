@@ -15,17 +15,17 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** Runs the benchmarks of single operations. */
+/** Runs the JMH microbenchmarks. */
 public final class MicroBenchmarks {
 
-    /** Options and their defaults; {@code only} is a regular expression. */
+    /** The options and their defaults; {@code only} is a regular expression. */
     public static final Map<String, String> DEFAULTS = Map.of("only", "io.processhub", "iterations", "3", "millis",
             "1000");
 
     private MicroBenchmarks() {
     }
 
-    /** Measures: each run is a JVM of its own. */
+    /** Run the benchmarks, each repetition in its own JVM. */
     public static void measure(Options options, Report report) throws RunnerException {
         TimeValue time = TimeValue.milliseconds(options.number("millis"));
         new Runner(new OptionsBuilder().include(options.text("only"))
@@ -34,13 +34,14 @@ public final class MicroBenchmarks {
             .warmupTime(time)
             .measurementIterations(options.number("iterations"))
             .measurementTime(time)
-            // what has just been started lies far apart, until a collection has moved it
+            // Newly allocated objects are scattered until a garbage collection compacts
+            // them.
             .shouldDoGC(true)
             .addProfiler(GCProfiler.class)
             .build()).run().forEach((result) -> add(report, result));
     }
 
-    /** What is named like another and "Limit" is what that is compared with. */
+    /** Add a result. A benchmark named "xLimit" is the baseline for benchmark "x". */
     private static void add(Report report, RunResult result) {
         BenchmarkParams params = result.getParams();
         String name = params.getBenchmark().replaceFirst(".*\\.(.*)Benchmark\\.", "$1: ");
@@ -51,7 +52,7 @@ public final class MicroBenchmarks {
             .collect(Collectors.joining("", name.replaceFirst("Limit$", ""), ""));
         for (BenchmarkResult fork : result.getBenchmarkResults()) {
             report.add(what, subject, 0, fork.getPrimaryResult().getScoreUnit(), fork.getPrimaryResult().getScore());
-            // others have the end of the hub in them
+            // Take the minimum, because some iterations include the hub's shutdown.
             fork.getIterationResults()
                 .stream()
                 .map((iteration) -> iteration.getSecondaryResults().get("gc.alloc.rate.norm"))

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A hub of one member, with 10,000 children that do nothing; ten of them have a tag. */
+/** A single-member hub with 10,000 idle children, ten of which have a tag. */
 @State(Scope.Benchmark)
 public class OneHub {
 
@@ -65,7 +65,7 @@ public class OneHub {
         }
     }
 
-    /** A child, called by its interface. */
+    /** Return a typed client for one of the children. */
     Echo echo() {
         return Objects.requireNonNull(this.echo, "not started");
     }

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs to name the owners of children. */
+/** Measures the cost of computing the owners of children. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -45,13 +45,13 @@ public class OwnersBenchmark {
             .toList();
     }
 
-    /** Among members that were asked for before. */
+    /** Compute owners for an unchanged membership, using the cached ring. */
     @Benchmark
     public Map<ChildKey, List<Member>> owners() {
         return this.hashing.owners(this.specs, this.here, 1);
     }
 
-    /** After a member has come or gone: with a new ring. */
+    /** Compute owners after a membership change, which builds a new ring. */
     @Benchmark
     public Map<ChildKey, List<Member>> ownersAmongNewMembers() {
         return new ConsistentHashing().owners(this.specs, this.here, 1);

@@ -1,4 +1,4 @@
-/** Single operations, measured by JMH. */
+/** JMH microbenchmarks of single operations. */
 @NullMarked
 package io.processhub.benchmarks.micro;
 

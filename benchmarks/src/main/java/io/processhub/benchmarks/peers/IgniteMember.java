@@ -24,10 +24,10 @@ import org.apache.ignite.spi.communication.tcp.TcpCommunicationSpi;
 import org.apache.ignite.spi.discovery.tcp.TcpDiscoverySpi;
 import org.apache.ignite.spi.discovery.tcp.ipfinder.vm.TcpDiscoveryVmIpFinder;
 
-/** A node of Apache Ignite whose services are the children: each is a singleton. */
+/** An Apache Ignite node that runs each child as a singleton service. */
 public final class IgniteMember {
 
-    /** Parts of the JDK that it looks into. */
+    /** JVM flags that open the JDK packages that Ignite accesses. */
     public static final List<String> JVM = Stream
         .of("java.io", "java.lang.invoke", "java.lang.reflect", "java.math", "java.net", "java.nio", "java.text",
                 "java.time", "java.util", "java.util.concurrent", "java.util.concurrent.atomic",
@@ -44,7 +44,10 @@ public final class IgniteMember {
     private IgniteMember() {
     }
 
-    /** Name of the cluster, its first port, number of this member. */
+    /**
+     * Start a node. The arguments are the cluster name, its first port and the node's
+     * number.
+     */
     public static void main(String[] args) throws IOException {
         Console console = new Console();
         Logger.getLogger("").setLevel(Level.WARNING);
@@ -59,7 +62,8 @@ public final class IgniteMember {
     }
 
     /**
-     * Detection of dead nodes as quick as its documentation finds safe in a good network.
+     * Configure the fastest failure detection that Ignite's documentation considers safe
+     * on a reliable network.
      */
     private static IgniteConfiguration configuration(String cluster, int port, String number) {
         TcpDiscoveryVmIpFinder addresses = new TcpDiscoveryVmIpFinder();
@@ -109,7 +113,7 @@ public final class IgniteMember {
         return Journal.now();
     }
 
-    /** Does nothing but be there, and answer. */
+    /** A service that only records its start and stop, and echoes calls. */
     private static final class Child implements Service, Echo {
 
         private final String name;

@@ -24,7 +24,9 @@ import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 
-/** A node of Apache Pekko whose children are sharded entities that are remembered. */
+/**
+ * An Apache Pekko node that runs each child as a remembered entity in Cluster Sharding.
+ */
 public final class PekkoMember {
 
     private static final Journal JOURNAL = new Journal();
@@ -40,7 +42,10 @@ public final class PekkoMember {
     private PekkoMember() {
     }
 
-    /** Name of the cluster, its first port, number of this member. */
+    /**
+     * Start a node. The arguments are the cluster name, its first port and the node's
+     * number.
+     */
     public static void main(String[] args) throws IOException {
         Console console = new Console();
         ActorSystem system = ActorSystem.create(args[0], settings(args[0], Integer.parseInt(args[1]), args[2]));
@@ -53,7 +58,7 @@ public final class PekkoMember {
         ActorRef region = ClusterSharding.get(system)
             .start("child", Props.create(Child.class, Child::new),
                     ClusterShardingSettings.create(system).withRememberEntities(true), new Names());
-        // the others may be up before this one has written down that it is
+        // Other nodes may see this node as up before it has recorded its own join.
         joined.join();
         console.on("id", (_) -> args[2])
             .on("members", (words) -> awaitMembers(cluster, Integer.parseInt(words.getFirst())))
@@ -63,8 +68,9 @@ public final class PekkoMember {
     }
 
     /**
-     * As its documentation advises small clusters: the new rebalancing, dead members
-     * removed after seven seconds; and nothing kept on a disk.
+     * Configure Pekko as its documentation recommends for small clusters, with the new
+     * rebalancing algorithm and dead members removed after seven seconds. Nothing is
+     * persisted to disk.
      */
     private static Config settings(String cluster, int port, String number) {
         String seeds = IntStream.range(port, port + SEEDS)
@@ -89,7 +95,7 @@ public final class PekkoMember {
                 """.formatted(port + Integer.parseInt(number), seeds)).withFallback(ConfigFactory.load());
     }
 
-    /** At least one, and as many as that, are up. */
+    /** Wait until at least the given number of members is up. */
     private static long awaitMembers(Cluster cluster, int count) {
         while (up(cluster) < count) {
             LockSupport.parkNanos(LOOK_NANOS);
@@ -103,7 +109,7 @@ public final class PekkoMember {
             .count();
     }
 
-    /** A message to an entity starts it. */
+    /** Start the entities by sending each a message. */
     private static String start(ActorRef region, int count) {
         long began = Journal.now();
         IntStream.range(0, count).forEach((i) -> region.tell("c" + i, ActorRef.noSender()));
@@ -115,7 +121,7 @@ public final class PekkoMember {
         return Journal.now();
     }
 
-    /** A message is the name of its entity. */
+    /** Uses the message itself as the entity ID. */
     private static final class Names extends ShardRegion.HashCodeMessageExtractor {
 
         Names() {
@@ -129,7 +135,7 @@ public final class PekkoMember {
 
     }
 
-    /** Does nothing but be there, and answer. */
+    /** An entity that only records its start and stop, and echoes messages. */
     private static final class Child extends AbstractActor {
 
         @Override

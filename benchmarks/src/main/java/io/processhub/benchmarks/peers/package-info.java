@@ -1,4 +1,6 @@
-/** Members of other clusters, which run the same children. */
+/**
+ * Apache Ignite and Apache Pekko members that run equivalent children, for comparison.
+ */
 @NullMarked
 package io.processhub.benchmarks.peers;
 

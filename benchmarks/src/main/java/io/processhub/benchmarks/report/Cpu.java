@@ -5,15 +5,15 @@ import java.lang.management.ManagementFactory;
 import com.sun.management.OperatingSystemMXBean;
 
 /**
- * Processor time of this JVM, its garbage collector and compiler included. Hardly depends
- * on what else the machine does, so that figures of a busy one can be compared too.
+ * Measures this JVM's CPU time, including garbage collection and JIT compilation. CPU
+ * time barely depends on other load, so it is comparable even on a busy machine.
  */
 public final class Cpu {
 
     private Cpu() {
     }
 
-    /** Nanoseconds since the JVM began. */
+    /** Return the CPU time since the JVM started, in nanoseconds. */
     public static long used() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }

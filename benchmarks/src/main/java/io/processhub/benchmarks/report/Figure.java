@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One figure, taken several times.
+ * A measurement with its samples.
  *
- * @param table which table it stands in
- * @param what what was measured
- * @param subject of whom: one column of the table
- * @param children how many children there were; 0 if that means nothing
- * @param unit of the samples
- * @param samples in the order in which they were taken; at least one
+ * @param table the table that contains the measurement
+ * @param what the row name
+ * @param subject the column name
+ * @param children the number of children, or 0 if not applicable
+ * @param unit the unit of the samples
+ * @param samples at least one sample, in the order taken
  */
 public record Figure(String table, String what, String subject, int children, String unit, List<Double> samples) {
 
@@ -38,7 +38,7 @@ public record Figure(String table, String what, String subject, int children, St
         return quantile(this.samples.stream().mapToDouble(Double::doubleValue).toArray(), share);
     }
 
-    /** Linear between the two samples next to it. */
+    /** Return a quantile, interpolating linearly between adjacent samples. */
     public static double quantile(double[] samples, double share) {
         double[] sorted = samples.clone();
         Arrays.sort(sorted);

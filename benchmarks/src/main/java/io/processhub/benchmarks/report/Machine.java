@@ -9,18 +9,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /**
- * Where and when figures were taken.
+ * Describes the machine and time of a benchmark run.
  *
- * @param processors how many processors the JVM may use
- * @param model what they are
- * @param memoryGiB memory of the machine
- * @param system kernel of the machine
- * @param java the JVM
- * @param when beginning of the run
+ * @param processors the number of processors available to the JVM
+ * @param model the processor model
+ * @param memoryGiB the machine's memory
+ * @param system the operating system and kernel version
+ * @param java the JVM and its version
+ * @param when the start of the run
  */
 public record Machine(int processors, String model, long memoryGiB, String system, String java, Instant when) {
 
-    /** This machine, now. */
+    /** Describe this machine at the current time. */
     public static Machine here() {
         return new Machine(Runtime.getRuntime().availableProcessors(), field("/proc/cpuinfo", "model name"),
                 Math.round(memoryKiB() / 1024.0 / 1024.0),
@@ -29,12 +29,12 @@ public record Machine(int processors, String model, long memoryGiB, String syste
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** How many threads wanted a processor in the last minute; negative if unknown. */
+    /** Return the one-minute load average, or a negative value if it is unavailable. */
     public static double load() {
         return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     }
 
-    /** In one line. */
+    /** Return a one-line description. */
     public String text() {
         return String.format(Locale.ROOT, "%d × %s, %d GiB, %s, %s, %s", this.processors, this.model, this.memoryGiB,
                 this.system, this.java, this.when);

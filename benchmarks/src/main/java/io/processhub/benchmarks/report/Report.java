@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 
 import tools.jackson.databind.json.JsonMapper;
 
-/** Figures as they come in, written as Markdown and JSON. */
+/** Collects samples and writes them as Markdown and JSON. */
 public final class Report {
 
-    /** The line that counts lives of clusters that did not come to their end. */
-    public static final String FAILED = "lives that failed";
+    /** The name of the row that counts failed cluster runs. */
+    public static final String FAILED = "failed runs";
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -33,7 +33,7 @@ public final class Report {
     private record Place(String table, String what, String subject, int children, String unit) {
     }
 
-    /** What stands in the file. */
+    /** The contents of the JSON file. */
     private record Written(Machine machine, List<Double> loads, List<Figure> figures) {
     }
 
@@ -42,8 +42,8 @@ public final class Report {
     }
 
     /**
-     * A report that will be written to a folder.
-     * @param add whether it goes on with what is there
+     * Create a report that is written to the given directory.
+     * @param add whether to append to an existing report
      */
     public static Report in(Path folder, boolean add) throws IOException {
         Report report = new Report(folder);
@@ -59,24 +59,24 @@ public final class Report {
         return report;
     }
 
-    /** What is added from now on stands in this table. */
+    /** Select the table for subsequent samples. */
     public void begin(String table) {
         this.table = table;
     }
 
-    /** Adds a sample to its figure, and shows it. */
+    /** Add a sample and print it. */
     public synchronized void add(String what, String subject, int children, String unit, double sample) {
         System.out.printf(Locale.ROOT, "  %s, %s, %,d: %s %s%n", what, subject, children, Table.number(sample), unit);
         this.figures.computeIfAbsent(new Place(this.table, what, subject, children, unit), (_) -> new ArrayList<>())
             .add(sample);
     }
 
-    /** Notes how busy the machine was. */
+    /** Record the machine's current load. */
     public void noteLoad() {
         this.loads.add(Machine.load());
     }
 
-    /** Writes both files, in place of older ones. */
+    /** Write the Markdown and JSON files, replacing existing ones. */
     public void write() throws IOException {
         List<Figure> all = new ArrayList<>();
         this.figures.forEach((place, samples) -> all
@@ -87,7 +87,7 @@ public final class Report {
                 JSON.writerWithDefaultPrettyPrinter().writeValueAsString(new Written(this.machine, this.loads, all)));
     }
 
-    /** What was written. */
+    /** Return the contents of the Markdown file. */
     public String text() throws IOException {
         return Files.readString(this.folder.resolve("benchmarks.md"));
     }
@@ -95,10 +95,10 @@ public final class Report {
     private String markdown(List<Figure> all) {
         double[] loads = this.loads.stream().mapToDouble(Double::doubleValue).toArray();
         String load = (loads.length == 0) ? ""
-                : String.format(Locale.ROOT, "Load before each run: median %.1f, most %.1f. ",
+                : String.format(Locale.ROOT, "Load before each run: median %.1f, max %.1f. ",
                         Figure.quantile(loads, 0.5), Figure.quantile(loads, 1));
-        return this.machine.text() + "\n\n" + load + "Median (least – most; runs), and how many times the limit it is."
-                + " Beside another commit: today's figure divided by that one, run by run, if no life failed.\n\n"
+        return this.machine.text() + "\n\n" + load + "Cells show the median (min – max; runs) and its ratio to the limit."
+                + " For another commit, \"current\" is the per-run ratio of the current code to that commit, unless a run failed.\n\n"
                 + all.stream()
                     .collect(Collectors.groupingBy(Figure::table, LinkedHashMap::new, Collectors.toList()))
                     .values()

@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line for what was measured, a column for of whom. The one named {@value #LIMIT} is
- * what the machine allows, and the others are compared with it. One that has a commit in
- * its name is compared with today's, run by run.
+ * A Markdown table with a row per measurement and a column per subject. The {@value
+ * #LIMIT} column holds the machine's lower bound, to which the other columns are
+ * compared. A column for another commit is compared with the current code, run by run.
  */
 final class Table {
 
@@ -38,7 +38,7 @@ final class Table {
     }
 
     String markdown() {
-        StringBuilder text = new StringBuilder("| what | children | unit | ").append(String.join(" | ", this.subjects))
+        StringBuilder text = new StringBuilder("| measurement | children | unit | ").append(String.join(" | ", this.subjects))
             .append(" |\n|---|---:|---|")
             .append("---|".repeat(this.subjects.size()))
             .append('\n');
@@ -64,8 +64,8 @@ final class Table {
     }
 
     /**
-     * Run by run, since the speed of a machine changes less between neighbours. After a
-     * life that failed, samples are no pairs.
+     * Compare the samples pairwise, because machine speed varies less between adjacent
+     * runs. After a failed run, the samples no longer form pairs.
      */
     private String today(Figure earlier, @Nullable Figure today) {
         boolean arePairs = this.lines.keySet().stream().noneMatch((line) -> line.what().equals(Report.FAILED));
@@ -76,11 +76,11 @@ final class Table {
         double[] ratios = IntStream.range(0, today.samples().size())
             .mapToDouble((run) -> today.samples().get(run) / earlier.samples().get(run))
             .toArray();
-        return ", today " + number(Figure.quantile(ratios, 0.5)) + " × (" + number(Figure.quantile(ratios, 0)) + " – "
+        return ", current " + number(Figure.quantile(ratios, 0.5)) + " × (" + number(Figure.quantile(ratios, 0)) + " – "
                 + number(Figure.quantile(ratios, 1)) + ")";
     }
 
-    /** Three digits that count. */
+    /** Format a number with about three significant digits. */
     static String number(double value) {
         double size = Math.abs(value);
         return String.format(Locale.ROOT, (size >= 100) ? "%,.0f" : (size >= 10) ? "%.1f" : "%.2f", value);

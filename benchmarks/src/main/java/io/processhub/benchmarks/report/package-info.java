@@ -1,4 +1,4 @@
-/** Figures, and the table they end in. */
+/** Collects measurements and writes the benchmark report. */
 @NullMarked
 package io.processhub.benchmarks.report;
 

@@ -15,7 +15,7 @@ import java.util.List;
 import io.processhub.benchmarks.Options;
 import io.processhub.test.FreePorts;
 
-/** The sample in a JVM of its own, started as its users start it. */
+/** Runs the sample's jar in a separate JVM, as a user would. */
 final class SampleMember implements AutoCloseable {
 
     private static final Path BIN = Path.of(System.getProperty("java.home"), "bin");
@@ -30,7 +30,7 @@ final class SampleMember implements AutoCloseable {
 
     private final String url;
 
-    /** Returns when it answers. */
+    /** Start the member and wait until it responds. */
     SampleMember(Options options) throws IOException, InterruptedException {
         int port = FreePorts.first(20);
         this.url = "http://127.0.0.1:" + (port + 10);
@@ -69,7 +69,7 @@ final class SampleMember implements AutoCloseable {
 
     void requireAlive() {
         if (!this.process.isAlive()) {
-            throw new IllegalStateException("the member has ended; see logs/sample.log");
+            throw new IllegalStateException("The member has exited. See logs/sample.log.");
         }
     }
 
@@ -83,12 +83,12 @@ final class SampleMember implements AutoCloseable {
         }
     }
 
-    /** Processor time since it began. */
+    /** Return the CPU time since the member started. */
     double cpuMillis() {
         return this.process.toHandle().info().totalCpuDuration().map(Duration::toMillis).orElse(0L);
     }
 
-    /** What is left after a full collection. */
+    /** Return the heap usage after a full garbage collection. */
     double heapMegabytes() throws IOException {
         requireAlive();
         Process histogram = new ProcessBuilder(BIN.resolve("jcmd").toString(), String.valueOf(this.process.pid()),

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-/** What the monitors call: an HTTP server that counts. */
+/** The monitored HTTP server, which counts each monitor's requests. */
 final class Target implements AutoCloseable {
 
     private static final int LOOK_MILLIS = 1000;
@@ -37,7 +37,7 @@ final class Target implements AutoCloseable {
         exchange.close();
     }
 
-    /** A file with all monitors. */
+    /** Return a CSV file that lists all monitors. */
     String csv(String interval) {
         String url = "http://127.0.0.1:" + this.server.getAddress().getPort() + "/";
         return IntStream.range(0, this.calls.length())
@@ -45,7 +45,7 @@ final class Target implements AutoCloseable {
             .collect(Collectors.joining("\n", "id,url,interval\n", "\n"));
     }
 
-    /** Waits until each monitor has called so many times. */
+    /** Wait until every monitor has made at least the given number of requests. */
     void awaitCalls(int least, SampleMember caller) throws InterruptedException {
         while (IntStream.range(0, this.calls.length()).anyMatch((i) -> this.calls.get(i) < least)) {
             caller.requireAlive();

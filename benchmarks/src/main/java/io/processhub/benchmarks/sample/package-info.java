@@ -1,4 +1,4 @@
-/** What the sample takes to import monitors, and to keep them. */
+/** Measures the time and memory that the sample needs to import and run monitors. */
 @NullMarked
 package io.processhub.benchmarks.sample;
 

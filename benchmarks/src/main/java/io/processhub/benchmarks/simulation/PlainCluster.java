@@ -15,8 +15,8 @@ import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members that decide on their own, as they do in a hub; whatever they ask for is done
- * within a millisecond, and nothing is ever lost.
+ * A simulated, fault-free cluster of real coordinators. Effects complete within a
+ * millisecond, and no message is lost.
  */
 public final class PlainCluster {
 
@@ -30,7 +30,7 @@ public final class PlainCluster {
 
     private int joined;
 
-    /** Adds members at the same time. */
+    /** Add members simultaneously. */
     public void join(int count) {
         for (int i = 0; i < count; i++) {
             String name = "node-" + this.joined++;
@@ -39,7 +39,7 @@ public final class PlainCluster {
         tellMembers();
     }
 
-    /** Ends the youngest member. */
+    /** Remove the youngest member. */
     void crash() {
         this.members.remove("node-" + --this.joined);
         tellMembers();
@@ -50,12 +50,12 @@ public final class PlainCluster {
         this.members.forEach((name, member) -> member.hear(new CoordinatorInput.NodesChanged(name, names)));
     }
 
-    /** What all members have done since this was asked last. */
+    /** Return the total statistics of all members since the previous call. */
     PlainMember.Deeds deeds() {
         return this.members.values().stream().map(PlainMember::deeds).reduce(PlainMember.Deeds::and).orElseThrow();
     }
 
-    /** Tells the eldest member. */
+    /** Deliver an input to the oldest member. */
     public void tell(CoordinatorInput signal) {
         this.members.values().iterator().next().hear(signal);
     }
@@ -67,7 +67,7 @@ public final class PlainCluster {
         }
     }
 
-    /** Lets time pass. */
+    /** Advance the simulated time. */
     void run(Duration duration) {
         Instant end = this.now.plus(duration);
         while (this.now.isBefore(end)) {
@@ -75,10 +75,10 @@ public final class PlainCluster {
         }
     }
 
-    /** Until nobody has anything to do at once. */
+    /** Run until no member has immediate work. */
     public void settle() {
         while (step()) {
-            // goes on
+            // Each step advances the simulation.
         }
     }
 
@@ -91,7 +91,7 @@ public final class PlainCluster {
         return busy;
     }
 
-    /** Carries out commands; whoever has asked tells the others. */
+    /** Execute registry commands. The calling member notifies the other members. */
     List<@Nullable ChildRecord> apply(List<RegistryCommand> commands) {
         List<@Nullable ChildRecord> rows = new ArrayList<>(commands.size());
         for (RegistryCommand command : commands) {

@@ -20,7 +20,7 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
 
-/** One member: its coordinator and view, and what became of them. */
+/** A simulated member with its coordinator and statistics. */
 final class PlainMember {
 
     private final PlainCluster cluster;
@@ -32,8 +32,8 @@ final class PlainMember {
     private Deeds deeds = new Deeds(0, 0, 0, 0);
 
     /**
-     * What a member has done: messages, starts of children, nanoseconds of decisions, and
-     * of the longest.
+     * A member's statistics: messages sent, children started, and the total and maximum
+     * decision time in nanoseconds.
      */
     record Deeds(long sent, long started, long nanos, long longest) {
 
@@ -56,14 +56,14 @@ final class PlainMember {
         this.heard.add(signal);
     }
 
-    /** Since this was asked last. */
+    /** Return the statistics since the previous call. */
     Deeds deeds() {
         Deeds last = this.deeds;
         this.deeds = new Deeds(0, 0, 0, 0);
         return last;
     }
 
-    /** Looks at all it has heard; answers whether there was anything. */
+    /** Process all queued inputs and return whether they produced any effects. */
     boolean decide(Instant now) {
         if (!now.isBefore(this.coordinator.nextTick())) {
             hear(new CoordinatorInput.Tick());

@@ -14,21 +14,21 @@ import io.processhub.benchmarks.report.Report;
 import io.processhub.internal.protocol.CoordinatorInput;
 
 /**
- * What many members say to each other and decide when children start, one more joins, and
- * it dies.
+ * Measures the messages and decision time in a large simulated cluster while children
+ * start, a member joins, and that member crashes.
  */
 public final class SimulationBenchmark {
 
-    /** Options and their defaults. */
+    /** The options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "members", "10,100,1000");
 
-    /** In this time all members greet each other once. */
+    /** Long enough for every member to announce itself to the others once. */
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(10);
 
     private SimulationBenchmark() {
     }
 
-    /** Measures. */
+    /** Run the benchmark. */
     public static void measure(Options options, Report report) throws IOException {
         for (int run = 0; run < options.number("runs"); run++) {
             for (int members : options.numbers("members")) {
@@ -50,19 +50,19 @@ public final class SimulationBenchmark {
         cluster.join(members);
         cluster.run(LONG_ENOUGH);
         cluster.deeds();
-        note.accept("nothing for 10 s");
+        note.accept("idle for 10 s");
         cluster.tell(new CoordinatorInput.Start(1, specs, List.of(), true, LONG_ENOUGH));
-        note.accept("start of all");
+        note.accept("start of all children");
         cluster.join(1);
-        note.accept("join of one more");
+        note.accept("join of one member");
         cluster.crash();
-        note.accept("death of one");
+        note.accept("crash of one member");
     }
 
     private static void add(Report report, String what, String subject, int children, PlainMember.Deeds deeds) {
         report.add(what + ": messages", subject, children, "", (double) deeds.sent());
         report.add(what + ": children started", subject, children, "", (double) deeds.started());
-        report.add(what + ": decisions of all members together", subject, children, "ms", deeds.nanos() / 1e6);
+        report.add(what + ": decision time of all members", subject, children, "ms", deeds.nanos() / 1e6);
         report.add(what + ": longest decision", subject, children, "ms", deeds.longest() / 1e6);
     }
 

@@ -1,4 +1,6 @@
-/** Decisions of many members, without threads, network or clock. */
+/**
+ * Simulates the coordinators of many members, without threads, a network or a real clock.
+ */
 @NullMarked
 package io.processhub.benchmarks.simulation;
 

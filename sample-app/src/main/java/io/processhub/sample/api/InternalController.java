@@ -12,7 +12,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What members ask each other. Of no use to anyone else. */
+/** Endpoints for requests between members. Not intended for other clients. */
 @RestController
 final class InternalController {
 
@@ -30,9 +30,9 @@ final class InternalController {
     }
 
     /**
-     * What a member says of itself.
+     * Identifies the member that handled a request.
      *
-     * @param member boot id
+     * @param member the member's boot ID
      */
     record Self(String member) {
     }

@@ -29,10 +29,12 @@ import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.util.UriUtils;
 
 /**
- * The monitors, on whichever member they run. A call that starts several checks all of
- * them first and starts none if one is wrong (400). It answers 201 if all were started;
- * otherwise the worst status of one of them, 409 where ids exist already, and a list that
- * says for each what became of it.
+ * REST API for the monitors of the whole cluster.
+ * <p>
+ * A request to start several monitors validates all of them first, and starts none if any
+ * is invalid (400). The status is 201 if all monitors were started. Otherwise it is the
+ * highest status among the failures, such as 409 for an existing ID. The response lists
+ * the outcome for each monitor.
  */
 @RestController
 @RequestMapping("/monitors")
@@ -56,8 +58,9 @@ final class MonitorController {
     }
 
     /**
-     * Browsers, spreadsheets and curl name CSV in all these ways. The body comes first: a
-     * parameter would be looked for in a form.
+     * Import a CSV request body. Browsers, spreadsheets and curl send CSV with any of
+     * these content types. The body must be the first argument: resolving a request
+     * parameter first would consume it as form data.
      */
     @PostMapping(path = "/import", consumes = { "text/*", "application/csv", "application/vnd.ms-excel",
             "application/octet-stream", "application/x-www-form-urlencoded" })
@@ -94,7 +97,7 @@ final class MonitorController {
         return this.monitors.page(tag, after, requireLimit(limit));
     }
 
-    /** The same with what they found: asks the members that run them. */
+    /** List monitors with their results, fetched from the members that run them. */
     @GetMapping(params = "with=results")
     MonitorReport.Page reports(@RequestParam @Nullable String tag, @RequestParam(defaultValue = "") String after,
             @RequestParam(defaultValue = "50") int limit) {

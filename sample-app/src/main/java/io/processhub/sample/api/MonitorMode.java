@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Component;
 
-/** Whether monitors have replicas that stand by, which is a matter of the whole hub. */
+/**
+ * Validates the {@code mode} request parameter. Whether monitors have standby replicas is
+ * a setting of the whole hub, so a request can only require it.
+ */
 @Component
 final class MonitorMode {
 
@@ -21,9 +24,9 @@ final class MonitorMode {
     }
 
     /**
-     * Makes sure that monitors are started in the mode that a caller wants.
-     * @param mode what the caller wants, null if it did not say
-     * @throws InvalidInputException if the hub runs them in another one
+     * Check that the hub runs monitors in the requested mode.
+     * @param mode the requested mode, or {@code null} to accept any mode
+     * @throws InvalidInputException if the mode is unknown or the hub uses another one
      */
     void require(@Nullable String mode) {
         if (mode == null) {
@@ -33,7 +36,7 @@ final class MonitorMode {
             throw new InvalidInputException("mode: " + mode + " (expected: " + ACTIVE_PASSIVE + ")");
         }
         if (this.redundancy.copies(2) < 2 || this.redundancy.role(1) != Role.PASSIVE) {
-            throw new InvalidInputException("mode: " + mode + " (expected: no mode, or members that were all started"
+            throw new InvalidInputException("mode: " + mode + " (expected: no mode, unless all members were started"
                     + " with --spring.profiles.active=active-passive)");
         }
     }

@@ -5,15 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some of the monitors, sorted by name.
+ * A page of monitors, sorted by ID.
  *
- * @param monitors those of this page
- * @param next what to pass as {@code after} for the next page, null if this is the last
- * one
+ * @param monitors the monitors on this page
+ * @param next the {@code after} parameter for the next page, or {@code null} on the last
+ * page
  */
 record MonitorPage(List<MonitorRow> monitors, @Nullable String next) {
 
-    /** Page of at most {@code limit} rows; if there are more, there is a next one. */
+    /**
+     * Create a page of at most {@code limit} monitors. Any surplus implies a next page.
+     */
     static MonitorPage of(List<MonitorRow> rows, int limit) {
         if (rows.size() <= limit) {
             return new MonitorPage(rows, null);

@@ -7,15 +7,18 @@ import io.processhub.sample.History;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one monitor.
+ * A monitor with its results.
  *
- * @param monitor its row in the registry
- * @param answered whether its member has told what follows; if not, that is empty
- * @param paused whether it calls nothing at the moment
- * @param calls how many it has made in all
- * @param uptime share of them that were good, from 0 to 1; null if there are none
- * @param averageMillis how long a call took lately; null if there are no results
- * @param results what it found last, newest first
+ * @param monitor the monitor's registry data
+ * @param answered whether the monitor's member supplied its results; if not, the
+ * remaining components are empty
+ * @param paused whether the monitor is paused
+ * @param calls the total number of checks
+ * @param uptime the fraction of successful checks, from 0 to 1, or {@code null} if there
+ * were no checks
+ * @param averageMillis the average duration of the latest checks, or {@code null} if
+ * there are no results
+ * @param results the latest results, newest first
  */
 record MonitorReport(MonitorRow monitor, boolean answered, boolean paused, long calls, @Nullable Double uptime,
         @Nullable Double averageMillis, List<CallResult> results) {
@@ -30,10 +33,10 @@ record MonitorReport(MonitorRow monitor, boolean answered, boolean paused, long 
     }
 
     /**
-     * Some monitors with what they found, sorted by name.
+     * A page of reports, sorted by monitor ID.
      *
-     * @param next what to pass as {@code after} for the next page, null if this is the
-     * last one
+     * @param next the {@code after} parameter for the next page, or {@code null} on the
+     * last page
      */
     record Page(List<MonitorReport> monitors, @Nullable String next) {
     }

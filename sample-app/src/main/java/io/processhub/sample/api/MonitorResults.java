@@ -25,14 +25,11 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
-/**
- * What monitors found, wherever they run: read here, or asked of the members that run
- * them.
- */
+/** Collects the results of monitors, either locally or from the members that run them. */
 @Component
 public final class MonitorResults {
 
-    /** Label of a member with the address of its HTTP server. */
+    /** The member label that holds the base URL of the member's HTTP server. */
     public static final String HTTP = "http";
 
     private static final Executor THREADS = (task) -> Thread.ofVirtual().name("results").start(task);
@@ -52,8 +49,8 @@ public final class MonitorResults {
     }
 
     /**
-     * What they found, by their ids. Left out are those whose member does not answer in
-     * time, or that are on their way to another one.
+     * Return the histories of the given monitors by ID. A monitor is omitted if it is
+     * moving or if its member does not respond in time.
      */
     Map<String, History> of(Collection<ChildRecord> monitors) {
         Map<MemberId, List<String>> byMember = monitors.stream()

@@ -11,17 +11,17 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A monitor as the registry has it.
+ * A monitor as recorded in the registry.
  *
- * @param id its name
- * @param url what it monitors
- * @param member who runs it, null while nobody does
- * @param epoch fencing number of the claim it runs under
- * @param state how it fares, {@code UNCLAIMED} while nobody runs it
- * @param incarnation starts so far under this claim
- * @param error why it failed last, null if it did not
- * @param tags words to find it by
- * @param standby members on which a replica stands by
+ * @param id the monitor's ID
+ * @param url the monitored URL
+ * @param member the member that runs the monitor, or {@code null} if there is none
+ * @param epoch the epoch of the monitor's claim
+ * @param state the state of the claim, or {@code UNCLAIMED} if there is no active claim
+ * @param incarnation the number of starts under this claim
+ * @param error the reason for the last failure, or {@code null} if there was none
+ * @param tags the tags by which the monitor can be looked up
+ * @param standby the members that run a standby replica
  */
 record MonitorRow(String id, String url, @Nullable String member, long epoch, String state, int incarnation,
         @Nullable String error, Set<String> tags, List<String> standby) {

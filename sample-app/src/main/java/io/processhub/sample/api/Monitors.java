@@ -30,16 +30,19 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.stereotype.Service;
 
-/** The monitors of the whole cluster, as this member can start, stop and find them. */
+/** Starts, stops and looks up monitors anywhere in the cluster. */
 @Service
 final class Monitors {
 
-    /** The hub answers sooner, with an error for each child that got no answer. */
+    /** A safety net: the hub times out earlier, with an error for each affected child. */
     private static final int LONGEST_WAIT_SECONDS = 60;
 
     private static final int AT_ONCE = 5000;
 
-    /** For as many as that. A few are answered sooner, also if there is no quorum. */
+    /**
+     * Timeout for a full batch. Smaller requests use the hub's shorter default, so they
+     * fail sooner if there is no quorum.
+     */
     private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
     private static final Duration MOMENT = Duration.ofSeconds(2);
@@ -54,8 +57,9 @@ final class Monitors {
     }
 
     /**
-     * Starts those that do not exist; the result names those that do. One call for very
-     * many would be one moment in which everything waits for it.
+     * Start the monitors that do not exist yet; the result lists existing ones as errors.
+     * Large requests are split into batches, because one huge call would delay all other
+     * work of the hub.
      */
     StartResult start(List<ChildSpec> specs) {
         Map<ChildKey, List<Claim>> started = new LinkedHashMap<>();
@@ -88,19 +92,22 @@ final class Monitors {
         return this.hub.withTag(tag).stream().filter((row) -> row.key().value().compareTo(after) > 0).limit(limit);
     }
 
-    /** Asks again for a moment: a start is answered just before the monitor runs. */
+    /**
+     * Return a monitor's report. Retries briefly, because the hub acknowledges a start
+     * just before the monitor runs.
+     */
     MonitorReport report(String id) {
         long end = System.nanoTime() + MOMENT.toNanos();
         while (true) {
             ChildRecord row = this.hub.find(checked(id))
-                .orElseThrow(() -> Problems.notFound("there is no monitor '" + id + "'"));
+                .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
             History found = this.results.of(List.of(row)).get(id);
             if (found != null || !runs(row)) {
                 return MonitorReport.of(MonitorRow.of(row), found);
             }
             if (System.nanoTime() - end > 0) {
-                throw Problems.unavailable("monitor '" + id + "' runs on " + MonitorRow.of(row).member()
-                        + ", which does not answer, or it is on its way to another one; ask again");
+                throw Problems.unavailable("Monitor '" + id + "' runs on " + MonitorRow.of(row).member()
+                        + ", but that member is not responding or the monitor is moving. Try again.");
             }
             LockSupport.parkNanos(MOMENT.toNanos() / 40);
         }
@@ -110,7 +117,7 @@ final class Monitors {
         return row.active().filter((claim) -> claim.state() != Claim.State.FAILED).isPresent();
     }
 
-    /** A page with what the monitors found, as far as their members answer. */
+    /** Return a page of monitors with the results from those members that respond. */
     MonitorReport.Page reports(@Nullable String tag, String after, int limit) {
         List<ChildRecord> rows = list(tag, after, limit + 1).toList();
         List<ChildRecord> shown = rows.subList(0, Math.min(limit, rows.size()));
@@ -120,10 +127,10 @@ final class Monitors {
             .toList(), (rows.size() > limit) ? shown.getLast().key().value() : null);
     }
 
-    /** Lets a monitor call nothing, or call again, wherever it runs. */
+    /** Pause or resume a monitor, wherever it runs. */
     void pause(String id, boolean on) {
         if (this.hub.find(checked(id)).isEmpty()) {
-            throw Problems.notFound("there is no monitor '" + id + "'");
+            throw Problems.notFound("Monitor '" + id + "' does not exist");
         }
         Pausable monitor = this.hub.client(Pausable.class, id);
         try {
@@ -139,7 +146,7 @@ final class Monitors {
         }
     }
 
-    /** The name of a monitor, if it can be one. */
+    /** Return the given ID if it is a valid child ID, and reject it otherwise. */
     static String checked(String id) {
         try {
             return ChildKey.of(id).value();
@@ -155,11 +162,11 @@ final class Monitors {
         }
         catch (TimeoutException ex) {
             throw Problems
-                .unavailable("no answer within " + LONGEST_WAIT_SECONDS + " s; it may still happen, look again");
+                .unavailable("The hub did not respond within " + LONGEST_WAIT_SECONDS + " s. The operation may still complete.");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
-            throw Problems.unavailable("this member is about to stop; ask another one");
+            throw Problems.unavailable("This member is shutting down. Send the request to another member.");
         }
         catch (ExecutionException ex) {
             throw (ex.getCause() instanceof RuntimeException failure) ? failure : new IllegalStateException(ex);

@@ -15,8 +15,8 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
- * Calls this very service through Spring Cloud LoadBalancer, which sends a request that
- * names a monitor to the member that runs it.
+ * Calls this service through Spring Cloud LoadBalancer, which routes a request that names
+ * a monitor to the member that runs the monitor.
  */
 final class OwnerClient {
 
@@ -29,7 +29,10 @@ final class OwnerClient {
         this.service = service;
     }
 
-    /** What the member says of itself; 503 if no registry knows the service. */
+    /**
+     * Return the identity of the member that runs the monitor. Fails with status 503 if
+     * the service cannot be discovered.
+     */
     InternalController.Self ask(ChildKey monitor) {
         try {
             InternalController.Self answer = this.client.get()
@@ -42,17 +45,19 @@ final class OwnerClient {
             }
         }
         catch (IllegalStateException | RestClientException ex) {
-            throw Problems.unavailable("service '" + this.service + "' is not reached through the load balancer: "
-                    + ex.getMessage() + " (members of the profile discovery are)");
+            throw Problems.unavailable("Service '" + this.service + "' is not reachable through the load balancer: "
+                    + ex.getMessage() + " (start the members with the 'discovery' profile)");
         }
-        throw Problems.unavailable("service '" + this.service + "' answers nothing");
+        throw Problems.unavailable("Service '" + this.service + "' returned an empty response");
     }
 
-    /** The load balancer takes the host of a URL for the name of a service. */
+    /** Configures a load-balanced client, which treats a URL's host as a service name. */
     @Configuration(proxyBeanMethods = false)
     static class Wiring {
 
-        /** Only for those who ask for it: a registry's own client must not use it. */
+        /**
+         * Not a default candidate: a service registry's own client must not be balanced.
+         */
         @Bean(defaultCandidate = false)
         @LoadBalanced
         RestClient.Builder balancedClient(HttpClient client, SampleProperties properties) {

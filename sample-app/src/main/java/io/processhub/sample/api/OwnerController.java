@@ -5,7 +5,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Which member a request for a monitor reaches. */
+/** Demonstrates how the load balancer routes a request to a monitor's member. */
 @RestController
 final class OwnerController {
 
@@ -15,7 +15,7 @@ final class OwnerController {
         this.owners = owners;
     }
 
-    /** Asked of any member, answered by the one that runs the monitor. */
+    /** Forward the request to the member that runs the monitor, and return its ID. */
     @GetMapping("/monitors/{id}/owner")
     InternalController.Self owner(@PathVariable String id) {
         return this.owners.ask(ChildKey.of(Monitors.checked(id)));

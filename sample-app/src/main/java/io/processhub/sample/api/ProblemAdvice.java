@@ -10,10 +10,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
 
-/**
- * Turns what can go wrong in a call into problem details: our own exceptions, and all of
- * Spring MVC.
- */
+/** Converts the exceptions of the sample, the hub and Spring MVC to problem details. */
 @RestControllerAdvice
 final class ProblemAdvice extends ResponseEntityExceptionHandler {
 
@@ -22,13 +19,13 @@ final class ProblemAdvice extends ResponseEntityExceptionHandler {
         return ProblemDetail.forStatusAndDetail(HttpStatus.BAD_REQUEST, String.valueOf(ex.getMessage()));
     }
 
-    /** The hub does not run yet or any more, or may do nothing at the moment. */
+    /** Handle a hub that is not running or cannot accept requests at the moment. */
     @ExceptionHandler
     ProblemDetail refused(ProcessHubException ex) {
         return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
     }
 
-    /** It says how many members are missing, and what helps. */
+    /** Handle a lost quorum, adding the numbers of visible and required members. */
     @ExceptionHandler
     ProblemDetail noQuorum(NoQuorumException ex) {
         ProblemDetail problem = refused(ex);

@@ -8,7 +8,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.ErrorResponseException;
 
-/** Answers that say what went wrong, as RFC 9457 has them. */
+/** Factory methods for error responses with RFC 9457 problem details. */
 final class Problems {
 
     private Problems() {
@@ -22,22 +22,24 @@ final class Problems {
         return problem(HttpStatus.CONTENT_TOO_LARGE, detail);
     }
 
-    /** It cannot be done now; it may be possible a moment later. */
+    /** Report a temporary failure, after which a retry may succeed. */
     static ErrorResponseException unavailable(String detail) {
         return problem(HttpStatus.SERVICE_UNAVAILABLE, detail);
     }
 
-    /** One child was not stopped. */
+    /** Report that a child could not be stopped. */
     static ErrorResponseException of(ChildError error) {
         return problem(status(error), error.message());
     }
 
-    /** At least one child was not started; the answer tells of each. */
+    /**
+     * Report that at least one child was not started, with the outcome for each child.
+     */
     static ErrorResponseException notStarted(int asked, StartResult result) {
         List<ChildError> errors = result.errors();
         String first = errors.getFirst().message();
         ErrorResponseException problem = problem(worst(errors), (asked == 1) ? first
-                : errors.size() + " of " + asked + " monitors were not started; the first: " + first);
+                : errors.size() + " of " + asked + " monitors were not started. First error: " + first);
         problem.getBody().setProperty("outcomes", StartReport.of(result).outcomes());
         return problem;
     }

@@ -10,19 +10,19 @@ import io.processhub.StartResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of the monitors of a call.
+ * The response to a request that starts monitors.
  *
- * @param outcomes one for each: the started ones, then the others
+ * @param outcomes one outcome per monitor, with the started monitors first
  */
 record StartReport(List<Outcome> outcomes) {
 
     /**
-     * What became of one monitor.
+     * The outcome for one monitor.
      *
-     * @param id its name
-     * @param outcome one word for it
-     * @param member who runs it, if known
-     * @param message what is wrong, null if it was started
+     * @param id the monitor's ID
+     * @param outcome a short code, such as {@code started} or {@code exists}
+     * @param member the member that runs the monitor, if known
+     * @param message the error message, or {@code null} if the monitor was started
      */
     record Outcome(String id, String outcome, @Nullable String member, @Nullable String message) {
 

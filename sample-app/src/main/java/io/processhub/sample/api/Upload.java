@@ -4,22 +4,22 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * The body of a request, up to a limit: more would be in memory before anybody looks at
- * it.
+ * Reads a request body with a size limit, because the whole body is held in memory before
+ * it is validated.
  */
 final class Upload {
 
-    /** Some 200,000 monitors. */
+    /** Enough for about 200,000 monitors. */
     static final int LONGEST = 16 * 1024 * 1024;
 
     private Upload() {
     }
 
-    /** All of it; 413 if it is too long. */
+    /** Read the whole body, or fail with status 413 if it is too large. */
     static byte[] read(InputStream body) throws IOException {
         byte[] read = body.readNBytes(LONGEST + 1);
         if (read.length > LONGEST) {
-            throw Problems.tooLarge("body: more than " + LONGEST / 1024 / 1024 + " MB (expected: several calls)");
+            throw Problems.tooLarge("body: more than " + LONGEST / 1024 / 1024 + " MB (expected: a smaller body; split it into several requests)");
         }
         return read;
     }

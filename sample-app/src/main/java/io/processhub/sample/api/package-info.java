@@ -1,33 +1,10 @@
 /**
- * <b>The routes for monitors:</b> any member starts, stops and finds them, wherever they
- * run. Bodies are read in {@code sample.input}.
- *
+ * The REST API for monitors. Any member can start, stop and look up any monitor, wherever
+ * it runs.
  * <p>
- * <b>Requests</b>
- * <ul>
- * <li>{@link MonitorController}, {@link Monitors}: the routes, and what they ask of the
- * hub</li>
- * <li>{@link Upload}: a body, up to a limit</li>
- * <li>{@link MonitorMode}: are there replicas that stand by?</li>
- * </ul>
- *
- * <p>
- * <b>Answers</b>
- * <ul>
- * <li>{@link MonitorRow}, {@link MonitorPage}: monitors as the registry has them</li>
- * <li>{@link MonitorReport}: one with what it found</li>
- * <li>{@link StartReport}: what became of a start</li>
- * <li>{@link Problems}, {@link ProblemAdvice}: what went wrong</li>
- * </ul>
- *
- * <p>
- * <b>Between members</b>
- * <ul>
- * <li>{@link InternalController}: what they ask each other</li>
- * <li>{@link MonitorResults}: asks for results where the monitors run</li>
- * <li>{@link OwnerController}, {@link OwnerClient}: reaches the member of a monitor
- * through the load balancer</li>
- * </ul>
+ * {@link MonitorController} defines the routes, and {@link Monitors} makes the
+ * corresponding calls to the hub. Request bodies are parsed in the {@code sample.input}
+ * package.
  */
 @NullMarked
 package io.processhub.sample.api;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The members of the cluster, and how many monitors each of them runs. */
+/** Lists the members of the cluster and the number of monitors on each. */
 @RestController
 final class ClusterController {
 
@@ -28,30 +28,32 @@ final class ClusterController {
     }
 
     /**
-     * The cluster, as this member sees it.
+     * The cluster as seen by this member.
      *
-     * @param members eldest first
-     * @param total monitors that should run
-     * @param unclaimed those of them that nobody runs at the moment
-     * @param redistributing whether monitors move because members have come or gone
-     * @param partitioned whether this member has no quorum: it runs nothing, and what it
-     * answers may be out of date
-     * @param visible voting members that it sees
-     * @param required voting members that must be together, 0 if any number will do
+     * @param members the members, oldest first
+     * @param total the number of monitors that should be running
+     * @param unclaimed the number of monitors that currently have no member
+     * @param redistributing whether monitors are moving because members have joined or
+     * left
+     * @param partitioned whether this member has no quorum, in which case it runs no
+     * monitors and its data may be out of date
+     * @param visible the number of voters that this member sees
+     * @param required the number of voters that a quorum requires, or 0 if no quorum is
+     * required
      */
     record ClusterView(List<MemberView> members, long total, long unclaimed, boolean redistributing,
             boolean partitioned, int visible, int required) {
     }
 
     /**
-     * A member.
+     * A member of the cluster.
      *
-     * @param id boot id
-     * @param name where its cluster node listens
-     * @param status whether it takes monitors
-     * @param address where its HTTP server listens, null if it does not say
-     * @param monitors how many it runs
-     * @param self whether it is the one that answers
+     * @param id the boot ID
+     * @param name the member's cluster address
+     * @param status the status, which determines whether the member accepts monitors
+     * @param address the base URL of the member's HTTP server, or {@code null} if unknown
+     * @param monitors the number of monitors on the member
+     * @param self whether this is the member that handled the request
      */
     record MemberView(String id, String name, String status, @Nullable String address, long monitors, boolean self) {
     }

@@ -10,13 +10,13 @@ import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** Serves the map, a page at {@code /map}, and keeps it up to date. */
+/** Serves the dashboard at {@code /map} and streams cluster updates to it. */
 @RestController
 final class MapController implements WebMvcConfigurer {
 
     /**
-     * Nobody sees more than four pictures in a second, and 10,000 monitors are counted
-     * for each.
+     * Minimum time between updates. Four per second are enough for a person to follow,
+     * and each update iterates over all monitors.
      */
     private static final long PAUSE_MILLIS = 250;
 
@@ -38,8 +38,8 @@ final class MapController implements WebMvcConfigurer {
     }
 
     /**
-     * The whole picture at once, and again whenever it may have changed, until one side
-     * goes.
+     * Stream a complete snapshot immediately and after every possible change, until the
+     * client disconnects or this member shuts down.
      */
     @GetMapping(path = "/map/events", produces = MediaType.TEXT_EVENT_STREAM_VALUE)
     SseEmitter events() {
@@ -57,7 +57,7 @@ final class MapController implements WebMvcConfigurer {
             reader.complete();
         }
         catch (IOException | IllegalStateException ex) {
-            // the reader has gone
+            // The client has disconnected.
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

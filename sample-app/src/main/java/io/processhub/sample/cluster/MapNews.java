@@ -10,15 +10,15 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Wakes those who show the map whenever something has happened in the hub. What it was
- * does not matter: they look at what there is.
+ * Wakes the dashboard's event streams whenever the hub publishes an event. The kind of
+ * event does not matter, because each stream sends a complete snapshot.
  */
 @Component
 final class MapNews implements SmartLifecycle {
 
     /**
-     * After the hub, whose leaving is worth seeing, and before the web server, which
-     * would wait for those who watch.
+     * Stops after the hub, so that the dashboard shows the member leaving, and before the
+     * web server, whose graceful shutdown would wait for the open streams.
      */
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 
@@ -32,7 +32,7 @@ final class MapNews implements SmartLifecycle {
 
     private boolean running;
 
-    /** Listens to every kind of event: the hub tells of every change of the registry. */
+    /** Handle every kind of hub event, which covers all changes to the registry. */
     @EventListener
     void hear(ProcessHubEvent event) {
         change(this.running);
@@ -51,9 +51,10 @@ final class MapNews implements SmartLifecycle {
     }
 
     /**
-     * Waits until more has happened than was seen, or for 5 s: not everything is told,
-     * and who watches wants a sign of life.
-     * @param seen what this method answered before
+     * Wait for the next event, for at most 5 seconds. The timeout covers changes that
+     * publish no event and serves as a heartbeat for clients.
+     * @param seen the value that the previous call returned
+     * @return the current change count
      */
     long await(long seen) throws InterruptedException {
         this.lock.lock();

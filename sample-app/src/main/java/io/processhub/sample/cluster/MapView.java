@@ -16,33 +16,34 @@ import io.processhub.sample.api.MonitorResults;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the map shows: the cluster, as this member sees it.
+ * A snapshot of the cluster for the dashboard, as seen by this member.
  *
- * @param alive whether the hub runs on this member
- * @param quorum how many voting members must be together, and whether they are
- * @param segments members, eldest first; then holders that this member does not see
- * @param monitors how many there are
- * @param waiting how many of them no member holds
- * @param dots replicas, and monitors that wait; empty if there are more than
- * {@value #MOST_DOTS}, as nobody can tell so many apart
+ * @param alive whether the hub is running on this member
+ * @param quorum the quorum status
+ * @param segments the members, oldest first, followed by unreachable members that still
+ * hold claims
+ * @param monitors the number of monitors
+ * @param waiting the number of pending monitors
+ * @param dots the replicas and pending monitors; empty if there are more than {@value
+ * #MOST_DOTS}, which would be too many to tell apart
  */
 record MapView(boolean alive, Quorum quorum, List<Segment> segments, int monitors, int waiting, List<Dot> dots) {
 
     static final int MOST_DOTS = 300;
 
     /**
-     * Part of the ring.
+     * A member's segment of the ring.
      *
-     * @param id boot id of the member
-     * @param name where it listens
-     * @param status {@code UP}, {@code DRAINING}, {@code CORDONED}, or {@code UNSEEN}: a
-     * holder that this member does not see
-     * @param self whether it is the one that answers
-     * @param weight share of the monitors it takes, relative to the others
-     * @param address where its HTTP server listens, null if unknown
-     * @param active how many active replicas it has
-     * @param passive how many that stand by
-     * @param troubled how many of both do not run
+     * @param id the boot ID
+     * @param name the member's cluster address
+     * @param status {@code UP}, {@code DRAINING}, {@code CORDONED}, or {@code UNSEEN} for
+     * an unreachable member that still holds claims
+     * @param self whether this is the member that serves the dashboard
+     * @param weight the member's share of the monitors relative to the other members
+     * @param address the base URL of the member's HTTP server, or {@code null} if unknown
+     * @param active the number of active replicas
+     * @param passive the number of standby replicas
+     * @param troubled the number of replicas, active or standby, that are not running
      */
     record Segment(String id, String name, String status, boolean self, double weight, @Nullable String address,
             int active, int passive, int troubled) {
@@ -66,11 +67,11 @@ record MapView(boolean alive, Quorum quorum, List<Segment> segments, int monitor
     }
 
     /**
-     * A replica of a monitor; member and role are null while no member holds it.
+     * A replica of a monitor. The member and role are {@code null} for a pending monitor.
      *
-     * @param member boot id
-     * @param runs whether it does, as far as this member knows; its own do not without a
-     * quorum
+     * @param member the boot ID of the replica's member
+     * @param runs whether the replica is running, as far as this member knows; always
+     * {@code false} for local replicas while there is no quorum
      */
     record Dot(String id, @Nullable String member, @Nullable Role role, boolean runs) {
     }

@@ -1,13 +1,7 @@
 /**
- * <b>The cluster, as this member sees it.</b> The page of the map is in the resources,
- * under {@code static/map}.
- *
- * <ul>
- * <li>{@link ClusterController}: the members, and how many monitors each runs</li>
- * <li>{@link MapController}: serves the map and keeps it up to date</li>
- * <li>{@link MapView}: what the map shows</li>
- * <li>{@link MapNews}: wakes those who show it</li>
- * </ul>
+ * Shows the cluster as seen by this member: {@link ClusterController} as JSON, and {@link
+ * MapController} as a live dashboard. The dashboard's HTML, CSS and JavaScript are in the
+ * {@code static/map} resource directory.
  */
 @NullMarked
 package io.processhub.sample.cluster;

@@ -14,23 +14,24 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * A table as spreadsheets save it: with commas, semicolons, tabs or bars between fields,
- * columns in any order, perhaps others beside them, and a title above.
+ * A CSV table as exported by spreadsheet applications. Fields may be separated by commas,
+ * semicolons, tabs or vertical bars. Columns may be in any order, extra columns are
+ * allowed, and a title may precede the header.
  *
- * @param columns names of the header, in lower case
- * @param rows what follows it; empty ones are left out
+ * @param columns the column names, in lower case
+ * @param rows the non-empty rows after the header
  */
 record Csv(List<String> columns, List<Row> rows) {
 
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
-    /** Records among which the header is. */
+    /** Number of leading records that are searched for the header. */
     private static final int TOP = 10;
 
     /**
-     * One record.
+     * One CSV record.
      *
-     * @param line number of the line where it begins, from 1
+     * @param line the line on which the record begins, starting at 1
      */
     record Row(int line, List<String> fields) {
 
@@ -45,10 +46,10 @@ record Csv(List<String> columns, List<Row> rows) {
     }
 
     /**
-     * Reads a table.
-     * @param required columns that it must have
-     * @throws InvalidInputException if it has no such header, or is no CSV; names the
-     * line
+     * Parse a table.
+     * @param required the required columns
+     * @throws InvalidInputException if no header has the required columns or the text is
+     * not valid CSV; the message includes the line number
      */
     static Csv read(String text, List<String> required) {
         for (char separator : SEPARATORS) {
@@ -82,14 +83,14 @@ record Csv(List<String> columns, List<Row> rows) {
             return null;
         }
         catch (CsvParseException ex) {
-            // with another separator its quotes may be where they belong
+            // The quoting may be valid with another separator.
             return null;
         }
     }
 
     static void requireOnce(String column, List<String> columns, String place) {
         if (Collections.frequency(columns, column) > 1) {
-            throw new InvalidInputException(place + ": several columns " + column + " (expected: one)");
+            throw new InvalidInputException(place + ": duplicate column " + column + " (expected: only one)");
         }
     }
 
@@ -106,12 +107,12 @@ record Csv(List<String> columns, List<Row> rows) {
         catch (CsvParseException ex) {
             throw new InvalidInputException("after line " + (rows.isEmpty() ? header : rows.getLast().line()) + ": "
                     + NestedExceptionUtils.getMostSpecificCause(ex).getMessage()
-                    + " (expected: a quote at both ends of a field, and two for each within it)");
+                    + " (expected: a quote at both ends of a field, and doubled quotes inside it)");
         }
         return Collections.unmodifiableList(rows);
     }
 
-    /** What a row has in a column; null if there is nothing. */
+    /** Return the row's value in the given column, or {@code null} if there is none. */
     @Nullable String field(Row row, String column) {
         int place = this.columns.indexOf(column);
         return (place >= 0 && place < row.fields().size()) ? row.fields().get(place) : null;

@@ -2,7 +2,7 @@ package io.processhub.sample.input;
 
 import java.io.Serial;
 
-/** A caller sent something that cannot be meant. Nothing was done. */
+/** Thrown when a request is invalid. The request has had no effect. */
 public final class InvalidInputException extends IllegalArgumentException {
 
     @Serial

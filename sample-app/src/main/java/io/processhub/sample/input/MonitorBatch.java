@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * What one call wants started. Checked as a whole, so that nothing is started if a part
- * of it is wrong, and everything that is wrong is named at once.
+ * Converts the monitors in a request to child specs. The batch is validated as a whole,
+ * so nothing is started if any monitor is invalid, and all errors are reported together.
  */
 public final class MonitorBatch {
 
@@ -33,21 +33,21 @@ public final class MonitorBatch {
     }
 
     /**
-     * Specs of an object in JSON, or of an array.
-     * @throws InvalidInputException if there are none, or some are wrong; names their
-     * numbers
+     * Parse a JSON object or array of objects.
+     * @throws InvalidInputException if there are no monitors or some are invalid; the
+     * message includes their positions
      */
     public static List<ChildSpec> ofJson(byte[] body) {
         MonitorBatch batch = new MonitorBatch();
         MonitorJson.read(body, batch);
-        return batch.specs("an object with id, url and interval, or an array of such");
+        return batch.specs("an object with id, url and interval, or an array of such objects");
     }
 
     /**
-     * Specs of the rows of a CSV file.
-     * @param charset encoding that the caller names, null if it names none
-     * @throws InvalidInputException if there are none, or some are wrong; names their
-     * lines
+     * Parse a CSV file.
+     * @param charset the declared charset, or {@code null} if there is none
+     * @throws InvalidInputException if there are no monitors or some are invalid; the
+     * message includes their line numbers
      */
     public static List<ChildSpec> ofCsv(byte[] file, @Nullable Charset charset) {
         Csv table = Csv.read(TextFile.read(file, charset), COLUMNS);
@@ -62,7 +62,7 @@ public final class MonitorBatch {
         int columns = table.columns().size();
         if (fields.stream().skip(columns).anyMatch((field) -> !field.isEmpty())) {
             throw new InvalidInputException(fields.size() + " fields, the first is '" + fields.getFirst()
-                    + "' (expected: " + columns + "; one with a separator in it needs quotes)");
+                    + "' (expected: " + columns + "; quote any field that contains a separator)");
         }
         if (fields.size() < COLUMNS.size()) {
             throw new InvalidInputException(fields.size() + " fields, the first is '" + fields.getFirst()
@@ -73,14 +73,14 @@ public final class MonitorBatch {
         return new MonitorRequest(table.field(row, "id"), table.field(row, "url"), table.field(row, "interval"), tags);
     }
 
-    /** Checks one more; what is wrong with it is told in the end. */
+    /** Validate and add a monitor. Errors are collected and reported at the end. */
     void add(String place, Supplier<MonitorRequest> request) {
         try {
             ChildSpec spec = request.get().toSpec();
             String earlier = this.places.putIfAbsent(spec.key(), place);
             if (earlier != null) {
                 throw new InvalidInputException(
-                        "id: " + spec.key() + " (expected: one that does not stand in " + earlier + " already)");
+                        "id: " + spec.key() + " (expected: a unique id, but " + earlier + " already uses it)");
             }
             this.specs.add(spec);
         }
@@ -97,7 +97,7 @@ public final class MonitorBatch {
                     named + ((wrong > MOST_NAMED) ? "\nand " + (wrong - MOST_NAMED) + " more" : ""));
         }
         if (this.specs.isEmpty()) {
-            throw new InvalidInputException("no monitor (expected: " + expected + ")");
+            throw new InvalidInputException("no monitors (expected: " + expected + ")");
         }
         return this.specs;
     }

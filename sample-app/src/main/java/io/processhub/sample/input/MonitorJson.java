@@ -13,10 +13,10 @@ import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Monitors in JSON: one object, or an array of them. */
+/** Parses monitors from a JSON object or array of objects. */
 final class MonitorJson {
 
-    private static final String EXPECTED = " (expected: an object with id, url and interval, or an array of such)";
+    private static final String EXPECTED = " (expected: an object with id, url and interval, or an array of such objects)";
 
     private static final Set<String> NAMES = Set.of("id", "url", "interval", "tags");
 
@@ -29,9 +29,9 @@ final class MonitorJson {
     }
 
     /**
-     * Adds all of them to a batch, one after the other, so that only one is in memory as
-     * a tree.
-     * @throws InvalidInputException if it is no JSON
+     * Add the monitors to the batch one by one, so that only one JSON tree is in memory
+     * at a time.
+     * @throws InvalidInputException if the body is not valid JSON
      */
     static void read(byte[] body, MonitorBatch batch) {
         if (body.length == 0) {
@@ -45,7 +45,7 @@ final class MonitorJson {
         }
         catch (JacksonException ex) {
             TokenStreamLocation place = ex.getLocation();
-            throw new InvalidInputException("body: no JSON"
+            throw new InvalidInputException("body: invalid JSON"
                     + ((place != null) ? ", line " + place.getLineNr() + ", column " + place.getColumnNr() : "") + ": "
                     + ex.getOriginalMessage() + EXPECTED);
         }

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * A monitor that a caller wants, as it came in: nothing is checked yet.
+ * A monitor as specified in a request, before validation.
  *
- * @param id its name
- * @param url what to monitor
- * @param interval text such as {@code 5s}, {@code 1m30s} or {@code PT5S}
- * @param tags words to find it by
+ * @param id the monitor's ID
+ * @param url the URL to monitor
+ * @param interval a duration such as {@code 5s}, {@code 1m30s} or {@code PT5S}
+ * @param tags the tags by which the monitor can be looked up
  */
 record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable String interval,
         List<@Nullable String> tags) {
 
-    /** Blanks in text that was copied from a web page. */
+    /** The no-break space, which is common in text copied from web pages. */
     private static final char NO_BREAK = '\u00a0';
 
     static final int MOST_TAGS = 20;
@@ -32,9 +32,8 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
     static final int LONGEST_TAG = 100;
 
     /**
-     * What to start.
-     * @throws IllegalArgumentException if a part is missing or wrong; names its value and
-     * what was expected
+     * Validate this request and convert it to a child spec.
+     * @throws IllegalArgumentException if a value is missing or invalid
      */
     ChildSpec toSpec() {
         ChildKey key = new ChildKey(checkedId(this.id));
@@ -43,7 +42,7 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
         return new ChildSpec(key, spec.type(), args, checkedTags(), Map.of(), null, spec.shutdown(), spec.placement());
     }
 
-    /** Any name will do that can be a part of a path. */
+    /** Validate an ID. Any text that can be encoded as a URL path segment is accepted. */
     private static String checkedId(@Nullable String id) {
         String given = required("id", id);
         if (given.length() > ChildKey.MAX_LENGTH) {
@@ -52,7 +51,7 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
         }
         if (given.equals(".") || given.equals("..") || given.chars().anyMatch(Character::isISOControl)) {
             throw new InvalidInputException("id: " + shortened(given.replaceAll("\\p{Cntrl}", "?"))
-                    + " (expected: a name in one line, and neither . nor ..)");
+                    + " (expected: a single line of text other than . or ..)");
         }
         return given;
     }
@@ -81,7 +80,7 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
             }
         }
         catch (IllegalArgumentException | ArithmeticException ex) {
-            // said below
+            // Reported below.
         }
         throw new InvalidInputException("interval: " + shortened(given)
                 + " (expected: a number with a unit such as 500ms or 5s, or ISO such as PT5S)");

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text that somebody uploads, in the encoding that it says: by its first bytes, or by its
- * media type.
+ * Decodes an uploaded text file, using the encoding indicated by its first bytes or,
+ * failing that, by its content type.
  */
 final class TextFile {
 
@@ -17,9 +17,9 @@ final class TextFile {
     }
 
     /**
-     * The text of a file.
-     * @param declared encoding that the caller names, null if it names none: UTF-8 then
-     * @throws InvalidInputException if it is in another one
+     * Decode a file.
+     * @param declared the declared charset, or {@code null} to assume UTF-8
+     * @throws InvalidInputException if the file is not valid in that charset
      */
     static String read(byte[] file, @Nullable Charset declared) {
         Charset charset = marked(file, (declared != null) ? declared : StandardCharsets.UTF_8);
@@ -29,12 +29,15 @@ final class TextFile {
         }
         catch (CharacterCodingException ex) {
             throw new InvalidInputException(
-                    "file: not in " + charset + " (expected: a file saved as \"CSV UTF-8\", or its"
-                            + " encoding in the media type, such as text/csv; charset=windows-1252)");
+                    "file: not valid " + charset + " (expected: a file saved as \"CSV UTF-8\", or its"
+                            + " encoding in the Content-Type header, such as text/csv; charset=windows-1252)");
         }
     }
 
-    /** UTF-16 begins with a mark, or has a zero beside each letter of the header. */
+    /**
+     * Detect the charset from a byte order mark. Without one, UTF-16 is recognized by the
+     * zero byte next to the first letter of the header.
+     */
     private static Charset marked(byte[] file, Charset otherwise) {
         if (file.length < 2) {
             return otherwise;

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The application on two members in this JVM, of which one dies. */
+/** Tests the application with several members in this JVM. */
 class MonitorTakeoverTest {
 
     @Test
-    void aMonitorStillKnowsWhatItFoundWhenItsMemberHasDied() throws IOException {
+    void monitorKeepsResultsAfterTakeover() throws IOException {
         try (Target target = new Target();
                 ClusterTestKit cluster = ClusterTestKit.of(SampleApplication.class)
                     .properties("sample.demo=false", "sample.checkpoint-interval=1ms")
@@ -43,7 +43,7 @@ class MonitorTakeoverTest {
     }
 
     @Test
-    void aMonitorThatItsMemberDoesNotShowYetIsWaitedForAndNotTakenForNew() throws IOException {
+    void reportWaitsForStartingMonitorInsteadOfReturningEmptyResults() throws IOException {
         int port = FreePorts.first(1);
         try (Target target = new Target();
                 ClusterTestKit cluster = ClusterTestKit.of(SampleApplication.class)
@@ -58,7 +58,7 @@ class MonitorTakeoverTest {
                     .orThrow();
                 assertThat(monitors.report("site-" + i).answered()).isTrue();
             }
-            // nobody listens where this one says that it does
+            // This member advertises an HTTP port on which nothing is listening.
             cluster.join("processhub.cluster.labels.http=http://127.0.0.1:" + FreePorts.first(1));
             await().untilAsserted(
                     () -> assertThat(monitors.reports(null, "", 100).monitors()).extracting(MonitorReport::answered)

@@ -22,12 +22,15 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import static io.processhub.sample.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The application as it is configured; its hub is alone, whatever runs beside it. */
+/**
+ * Tests the application with its default configuration. The hub does not join other
+ * members on the machine.
+ */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.demo=false")
 class MonitorsAloneTest {
 
     @Test
-    void aMonitorReportsWhatItFound(@Autowired Monitors monitors, @Autowired ProcessHubTemplate hub)
+    void monitorReportsResults(@Autowired Monitors monitors, @Autowired ProcessHubTemplate hub)
             throws IOException {
         assertThat(hub.members()).hasSize(1);
         try (Target target = new Target()) {
@@ -42,7 +45,7 @@ class MonitorsAloneTest {
     }
 
     @Test
-    void aMonitorThatIsHeldHereAndDoesNotRunYetIsNotSaidToHaveFoundNothing(@Autowired MonitorResults results,
+    void claimedMonitorThatIsNotRunningYetIsOmittedFromResults(@Autowired MonitorResults results,
             @Autowired ProcessHubTemplate hub) {
         Claim held = new Claim(hub.localMember().id(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         ChildSpec spec = ChildSpec.of("arriving", "uptime-monitor", null);

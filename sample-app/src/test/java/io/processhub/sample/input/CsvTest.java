@@ -11,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Tables as people and spreadsheets save them. */
 class CsvTest {
 
     private static final List<String> COLUMNS = List.of("id", "url");
@@ -36,7 +35,7 @@ class CsvTest {
 
     @ParameterizedTest
     @ValueSource(chars = { ',', ';', '\t', '|' })
-    void quotesGoWithEverySeparator(char separator) {
+    void quotingWorksWithEverySeparator(char separator) {
         for (String text : List.of("'id'_'url'\r\n'a_b'_'x'\r\n", "id_url\n'a_b'_x", "'Our sites'_\nid_url\n'a_b'_x",
                 "'id'_'note'_'url'\n'a_b'__'x'", "note_id_url\n_'a_b'_x")) {
             assertThat(read(text.replace('\'', '"').replace('_', separator))).as(text)
@@ -46,18 +45,18 @@ class CsvTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "id,url,note\na,x,\nb,y,\"oops\nc,z,\n", "id;url\na;x\n\"b\"c;y\n" })
-    void aStrayQuoteSwallowsNothing(String text) {
+    void strayQuoteIsRejected(String text) {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read(text))
             .withMessageContainingAll("after line 2: ", "a quote at both ends");
     }
 
     @Test
-    void ofTwoColumnsWithOneNameNoneIsChosen() {
+    void duplicateColumnsAreRejected() {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read("id,url,URL\na,x,y"))
-            .withMessage("line 1: several columns url (expected: one)");
+            .withMessage("line 1: duplicate column url (expected: only one)");
         byte[] file = "id,url,interval,tags,tags\na,self:/,1s,x,y".getBytes(StandardCharsets.UTF_8);
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> MonitorBatch.ofCsv(file, null))
-            .withMessage("header: several columns tags (expected: one)");
+            .withMessage("header: duplicate column tags (expected: only one)");
     }
 
     @Test
@@ -82,23 +81,23 @@ class CsvTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE" })
-    void theEncodingIsFoundByItsMark(String encoding) {
+    void encodingIsDetectedFromFirstBytes(String encoding) {
         byte[] file = "id,url\nZürich 東京,x".getBytes(Charset.forName(encoding));
         assertThat(TextFile.read(file, null)).isEqualTo("id,url\nZürich 東京,x");
     }
 
     @Test
-    void aMarkIsNoPartOfTheText() {
+    void byteOrderMarkIsStripped() {
         assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_8), null)).isEqualTo("id");
         assertThat(TextFile.read("\uFEFFid".getBytes(StandardCharsets.UTF_16LE), null)).isEqualTo("id");
     }
 
     @Test
-    void otherEncodingsHaveToBeNamed() {
+    void otherEncodingsMustBeDeclared() {
         byte[] file = "Zürich".getBytes(StandardCharsets.ISO_8859_1);
         assertThat(TextFile.read(file, StandardCharsets.ISO_8859_1)).isEqualTo("Zürich");
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> TextFile.read(file, null))
-            .withMessageContainingAll("file: not in UTF-8", "\"CSV UTF-8\"", "charset=windows-1252");
+            .withMessageContainingAll("file: not valid UTF-8", "\"CSV UTF-8\"", "charset=windows-1252");
     }
 
 }

@@ -22,7 +22,7 @@ class MonitorBatchTest {
 
     private static final String GOOD = "{'id':'good','url':'http://a.example','interval':'1s'}";
 
-    /** With single quotes, which are easier to read here. */
+    /** Parse JSON that is written with single quotes for readability. */
     private static List<ChildSpec> json(String body) {
         return MonitorBatch.ofJson(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
@@ -39,7 +39,7 @@ class MonitorBatchTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "EUR/USD", "Büro Köln", "東京", "a\\b", "50% off", "C#; C++ & more?", "🚀", "import" })
-    void idsAreWhatPeopleNameThings(String id) {
+    void idsMayContainSpecialCharacters(String id) {
         assertThat(csv("\"" + id + "\"," + URL + ",1s")).extracting((spec) -> spec.key().value()).containsExactly(id);
         assertThat(json(GOOD.replace("good", id.replace("\\", "\\\\")))).extracting((spec) -> spec.key().value())
             .containsExactly(id);
@@ -68,15 +68,15 @@ class MonitorBatchTest {
                     {'id':'a','url':'ftp:','interval':'1s'}     | url: Expected scheme-specific part (expected: http
                     {'url':'URL','interval':'1s'}               | id: missing (expected: text that is not blank)
                     {'id':' ','url':'URL','interval':'1s'}      | id: blank (expected: text that is not blank)
-                    {'id':'..','url':'URL','interval':'1s'}     | id: .. (expected: a name in one line, and neither . nor ..)
+                    {'id':'..','url':'URL','interval':'1s'}     | id: .. (expected: a single line of text other than . or ..)
                     {'id':{},'url':'URL','interval':'1s'}       | id: {} (expected: text)
                     {'id':'a','url':'URL','interval':'1s','tags':['x',null]} | tags: missing
                     {'name':'a'}                                | name: no such property (expected: id, url, interval, tags)
                     null                                        | null (expected: an object with id, url and interval)
                     5                                           | 5 (expected: an object with id, url and interval)
-                    {'id':'good','url':'URL','interval':'1s'}   | id: good (expected: one that does not stand in monitor 1 already)
+                    {'id':'good','url':'URL','interval':'1s'}   | id: good (expected: a unique id, but monitor 1 already uses it)
                     """)
-    void wrongValuesAreRefusedWithPlaceNameValueAndWhatWasExpected(String wrong, String message) {
+    void invalidValuesAreRejectedWithPositionNameValueAndExpectation(String wrong, String message) {
         assertThatExceptionOfType(InvalidInputException.class)
             .isThrownBy(() -> json("[" + GOOD + "," + wrong.replace("URL", URL) + "]"))
             .withMessageStartingWith("monitor 2: " + message);
@@ -85,20 +85,20 @@ class MonitorBatchTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                     | body: empty (expected: an object with id
-            {'id':                 | body: no JSON, line 1, column 7: Unexpected end-of-input
-            [{'id':'a'}            | body: no JSON
-            {'id':'a','id':'b'}    | body: no JSON, line 1, column 15: Duplicate
-            id=a                   | body: no JSON
-            []                     | no monitor (expected: an object
+            {'id':                 | body: invalid JSON, line 1, column 7: Unexpected end-of-input
+            [{'id':'a'}            | body: invalid JSON
+            {'id':'a','id':'b'}    | body: invalid JSON, line 1, column 15: Duplicate
+            id=a                   | body: invalid JSON
+            []                     | no monitors (expected: an object
             """)
-    void whatIsNoJsonIsCalledThat(String body, String message) {
+    void malformedBodyIsReportedWithoutParserInternals(String body, String message) {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> json(body))
             .withMessageStartingWith(message)
             .satisfies((ex) -> assertThat(ex.getMessage()).doesNotContain("java.", "jackson"));
     }
 
     @Test
-    void allWrongLinesAreNamedUpToALimit() {
+    void invalidLinesAreListedUpToALimit() {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv("""
                 a,http://a.example,1s
                 b,a.example,1s
@@ -108,8 +108,8 @@ class MonitorBatchTest {
                 """)).withMessage("""
                 line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
                 line 4: 2 fields, the first is 'c' (expected: 3, id,url,interval)
-                line 5: 4 fields, the first is 'd' (expected: 3; one with a separator in it needs quotes)
-                line 6: id: a (expected: one that does not stand in line 2 already)""");
+                line 5: 4 fields, the first is 'd' (expected: 3; quote any field that contains a separator)
+                line 6: id: a (expected: a unique id, but line 2 already uses it)""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
             .withMessageContaining("line 21: url: x")
@@ -117,7 +117,7 @@ class MonitorBatchTest {
     }
 
     @Test
-    void whatIsTooLongIsRefusedAndNotRepeated() {
+    void oversizedValuesAreRejectedAndNotEchoed() {
         String long1 = "x".repeat(10_000);
         String tags = IntStream.range(0, 21).mapToObj((i) -> "'t" + i + "'").collect(Collectors.joining(","));
         for (String wrong : List.of(GOOD.replace("good", long1), GOOD.replace("a.example", "a.example/" + long1),
