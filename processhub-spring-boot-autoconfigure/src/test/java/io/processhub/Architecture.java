@@ -50,7 +50,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noConstructors;
 
-/** The rules of the architecture, as {@link ArchitectureTest} applies them. */
+/** The architecture rules that {@link ArchitectureTest} checks. */
 final class Architecture {
 
     static final String ROOT = "io.processhub";
@@ -58,7 +58,7 @@ final class Architecture {
     private static final List<String> DECISIONS = List.of("distribution", "redundancy", "migration", "synchronization",
             "partition", "restart");
 
-    /** Packages, and those of ours that each may use besides itself. The root is "". */
+    /** The other packages that each package may use. The root package is "". */
     static final Map<String, List<String>> TABLE = table();
 
     private static final Map<String, Set<String>> CLOCKS_AND_DICE = Map.of("java.lang.System",
@@ -128,7 +128,7 @@ final class Architecture {
         return describe("in " + modules, (type) -> modules.contains(moduleOf(type)));
     }
 
-    /** Classes that know neither frameworks, nor threads, nor time, nor chance. */
+    /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
             .and(not(belongToAnyOf(HubProcess.class)))
@@ -141,7 +141,7 @@ final class Architecture {
             .should()
             .dependOnClassesThat(resideInAPackage(ROOT + "..").and(not(in(upward))))
             .allowEmptyShould(true)
-            .as("arrows point up the package table from " + packageName(name));
+            .as("the package table allows all dependencies of " + packageName(name));
     }
 
     static ArchRule noCycles() {
@@ -259,7 +259,8 @@ final class Architecture {
     static ArchRule nobodyAsksForTimeOrChance() {
         return noClasses().that(pure())
             .should()
-            .accessTargetWhere(JavaAccess.Predicates.target(describe("a clock or a die", Architecture::isClockOrDie)));
+            .accessTargetWhere(JavaAccess.Predicates
+                .target(describe("a source of time or randomness", Architecture::isClockOrDie)));
     }
 
     private static boolean isClockOrDie(AccessTarget target) {
@@ -299,13 +300,14 @@ final class Architecture {
     }
 
     /**
-     * Whoever is given another object with open fields can reach and change all in it.
+     * A class that receives an object with non-private fields can reach and modify all of
+     * them, which hides its real dependencies.
      */
     static ArchRule constructorsTakeWhatTheyNeed() {
         return noConstructors().that()
             .areDeclaredInClassesThat()
             .areNotInnerClasses()
-            .should(ArchCondition.from(describe("take an object with open fields",
+            .should(ArchCondition.from(describe("take an object with non-private fields",
                     (constructor) -> constructor.getRawParameterTypes()
                         .stream()
                         .anyMatch((type) -> !type.equals(constructor.getOwner()) && hasOpenFields(type)))));

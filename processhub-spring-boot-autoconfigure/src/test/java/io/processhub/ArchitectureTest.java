@@ -23,14 +23,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** Where things live, what points where, and what pure packages may not do. */
+/** Checks package dependencies and the restrictions on pure packages. */
 class ArchitectureTest {
 
     private static final JavaClasses CLASSES = importing(
             (importer) -> importer.withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages(Architecture.ROOT));
 
-    /** The rules ask what our classes refer to, not what that refers to in turn. */
+    /**
+     * Import classes without resolving their dependencies, because the rules check only
+     * direct references.
+     */
     private static JavaClasses importing(Function<ClassFileImporter, JavaClasses> classes) {
         return ArchConfiguration.withThreadLocalScope((configuration) -> {
             configuration.setResolveMissingDependenciesFromClassPath(false);

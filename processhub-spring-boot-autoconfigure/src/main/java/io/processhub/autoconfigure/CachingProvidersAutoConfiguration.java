@@ -19,10 +19,14 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Lets the application's cache be as it would be without Hazelcast's jar, which offers
- * itself as a provider of JSR 107: the application's own provider would not be the only
- * one any more, and so not be used; where there is none, Hazelcast would try for ever to
- * connect to a server. Who names Hazelcast's provider still gets it.
+ * Auto-configuration that keeps Hazelcast's JSR-107 (JCache) provider from changing the
+ * application's caching. Hazelcast's jar registers that provider automatically. The
+ * application's own provider would then no longer be the only one, and Spring Boot would
+ * ignore it. If the application has no provider, Hazelcast would try indefinitely to
+ * connect to a server.
+ * <p>
+ * Applications that select Hazelcast's provider explicitly, or that define their own
+ * Hazelcast instance, can still use it.
  */
 @AutoConfiguration(afterName = "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration",
         beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
@@ -33,8 +37,9 @@ public final class CachingProvidersAutoConfiguration {
     static final String CACHING = "javax.cache.Caching";
 
     /**
-     * Looks when the beans of the application are known, and before Boot counts the
-     * providers. There is nothing to configure after that.
+     * Removes the provider after the application's beans have been registered and before
+     * Spring Boot counts the providers. Never matches, because there are no beans to
+     * define.
      */
     static final class Selection implements ConfigurationCondition {
 
@@ -50,14 +55,14 @@ public final class CachingProvidersAutoConfiguration {
                     removeHazelcast(ClassUtils.resolveClassName(CACHING, context.getClassLoader()));
                 }
                 catch (ServiceConfigurationError ex) {
-                    // another provider cannot be used, which matters to those who need
-                    // one
+                    // Another provider is broken. The code that needs it will report
+                    // that.
                 }
             }
             return false;
         }
 
-        /** They are kept by the class loader of the application. */
+        /** JCache keeps one list of providers for each class loader. */
         private static void removeHazelcast(Class<?> caching) {
             Method method = ClassUtils.getMethod(caching, "getCachingProviders");
             if (ReflectionUtils.invokeMethod(method, null) instanceof Iterable<?> providers) {
@@ -69,7 +74,7 @@ public final class CachingProvidersAutoConfiguration {
             }
         }
 
-        /** Whether the application has Hazelcast for purposes of its own. */
+        /** Return whether the application uses Hazelcast itself. */
         private static boolean usesHazelcast(ListableBeanFactory beans) {
             return System.getProperty("javax.cache.spi.CachingProvider") != null
                     || System.getProperty("hazelcast.jcache.provider.type") != null

@@ -13,17 +13,19 @@ import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
 
 /**
- * Keeps members out that do not know a secret. The name of a cluster is all that
- * Hazelcast Community compares before it takes a member in, so a digest of the secret
- * becomes part of it. Whoever can listen to the members' connections can copy the digest,
- * though not learn the secret. A member gets that name when it has told its log the plain
- * one, and before it listens or connects.
+ * Restricts a Hazelcast cluster to members that know a shared secret. Hazelcast Community
+ * checks only the cluster name before it admits a member, so a digest of the secret is
+ * appended to that name. A member switches to the full name after it has logged the plain
+ * name, and before it listens or connects.
+ * <p>
+ * Anyone who can eavesdrop on the members' connections can copy the digest, but cannot
+ * read the secret.
  */
 public final class ClusterSecret {
 
     private static final String MARK = "+secret";
 
-    /** Takes a tenth of a second, so that short secrets are not guessed in no time. */
+    /** Takes about 0.1 s, which slows down attempts to guess a short secret. */
     private static final int ITERATIONS = 200_000;
 
     private static final int BITS = 160;
@@ -32,13 +34,17 @@ public final class ClusterSecret {
     }
 
     /**
-     * Lets only members join that have the same secret. Make one member of the
-     * configuration: the log of a second one would say what suffices to join.
+     * Admit only members that have the same secret. Start only one member from the
+     * configuration, because a second member would log the digest, which is sufficient to
+     * join. Has no effect if the configuration already has a secret.
+     * @param config the configuration to modify
+     * @param secret the shared secret
      * @return the same configuration
+     * @throws IllegalArgumentException if the secret is blank
      */
     public static Config addTo(Config config, String secret) {
         if (secret.isBlank()) {
-            throw new IllegalArgumentException("secret: blank (expected: a long text that nobody can guess)");
+            throw new IllegalArgumentException("secret: blank (expected: a long random string)");
         }
         if (isIn(config)) {
             return config;
@@ -53,12 +59,20 @@ public final class ClusterSecret {
         return config.setClusterName(name + MARK).addListenerConfig(new ListenerConfig(start));
     }
 
-    /** Whether only members with a certain secret can join. */
+    /**
+     * Return whether a configuration requires a secret.
+     * @param config the configuration to check
+     * @return {@code true} if a secret has been added
+     */
     public static boolean isIn(Config config) {
         return config.getClusterName().contains(MARK);
     }
 
-    /** Name of the cluster for people, without what follows from the secret. */
+    /**
+     * Return the cluster name without the digest, which is safe to display.
+     * @param config the member's configuration
+     * @return the plain cluster name
+     */
     public static String plainName(Config config) {
         String name = config.getClusterName();
         return isIn(config) ? name.substring(0, name.indexOf(MARK)) : name;
@@ -71,7 +85,7 @@ public final class ClusterSecret {
                 .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(key).getEncoded());
         }
         catch (GeneralSecurityException ex) {
-            throw new IllegalStateException("every JDK can do this", ex);
+            throw new IllegalStateException("Failed to compute the digest of the cluster secret", ex);
         }
         finally {
             key.clearPassword();

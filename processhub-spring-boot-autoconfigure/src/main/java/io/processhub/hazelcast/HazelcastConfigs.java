@@ -36,12 +36,15 @@ import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
 /**
- * Makes Hazelcast configurations: a whole one for a member of our own, or our part of an
- * application's.
+ * Creates the Hazelcast configuration for a member that ProcessHub starts, or adds the
+ * settings that hubs need to an application's configuration.
  */
 public final class HazelcastConfigs {
 
-    /** No interface lists them, and Hazelcast asks only there. */
+    /**
+     * Loopback addresses that no network interface lists, so Hazelcast cannot find them
+     * by itself.
+     */
     private static final Pattern UNLISTED = Pattern.compile("127(?!\\.0\\.0\\.1$)(\\.\\d+){3}");
 
     private static final String REGISTRIES = registryName("*");
@@ -53,18 +56,29 @@ public final class HazelcastConfigs {
     private HazelcastConfigs() {
     }
 
-    /** Name of the map that holds the registry of a hub. */
+    /**
+     * Return the name of the map that holds a hub's registry.
+     * @param hubId the hub's ID
+     * @return the map name
+     */
     public static String registryName(String hubId) {
         return HazelcastRegistryMap.name(hubId);
     }
 
-    /** Name of the map that holds the state of the children of a hub. */
+    /**
+     * Return the name of the map that holds the states of a hub's children.
+     * @param hubId the hub's ID
+     * @return the map name
+     */
     public static String statesName(String hubId) {
         return HazelcastStateStore.name(hubId);
     }
 
     /**
-     * A configuration for a member of our own; may be changed before the member starts.
+     * Create a complete configuration for a member. It may be modified before the member
+     * starts.
+     * @param settings the member's settings
+     * @return a new configuration
      */
     public static Config of(HazelcastSettings settings) {
         Config config = new Config().setClusterName(settings.clusterName());
@@ -76,8 +90,9 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Lets a member of our own log whatever the levels of its loggers let pass, not only
-     * warnings that matter.
+     * Turn off the log filter of a member that ProcessHub starts, so that only the logger
+     * levels apply. By default, the member logs only relevant warnings and errors.
+     * @param config a configuration from {@link #of}
      * @return the same configuration
      */
     public static Config tellAll(Config config) {
@@ -85,10 +100,12 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Adds what a hub needs to an application's configuration: our serialization, the
-     * settings of the registry maps, and the end of Hazelcast's shutdown hook, which
-     * would end it before the hub has handed over its children. What the application has
-     * set under these names itself stays.
+     * Add the settings that hubs need to an application's configuration. This registers
+     * ProcessHub's serialization, configures the registry and state maps, and disables
+     * Hazelcast's shutdown hook, which would stop the member before the hub has handed
+     * over its children. The application's own settings for these maps and for the hook
+     * are preserved.
+     * @param config the configuration to modify
      * @return the same configuration
      */
     public static Config complete(Config config) {
@@ -97,11 +114,14 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Adds to a configuration that is complete: the maps of a hub refuse writes while too
-     * few members are together. What the application has set for these very maps stays.
-     * @param hubId which hub; each has a protection of its own
-     * @param quorum the hub's bean of this type, so that the hub can say how many are
-     * needed
+     * Add split-brain protection, so that a hub's maps reject writes while too few
+     * members are connected. Protection that the application has configured for these
+     * maps is preserved.
+     * @param config a configuration that has been {@linkplain #complete(Config)
+     * completed}
+     * @param hubId the hub's ID; each hub has its own protection
+     * @param quorum the hub's {@code MapQuorum} bean, through which the hub sets the
+     * required number of members
      * @return the same configuration
      */
     public static Config protect(Config config, String hubId, MapQuorum quorum) {
@@ -121,10 +141,12 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Adds to a configuration that is complete: the registry map of a hub is kept in a
-     * durable store. What the application has set for this very map stays.
-     * @param hubId which hub
-     * @param store the hub's bean of this type
+     * Back a hub's registry map with a durable store. A map store that the application
+     * has configured for this map is preserved.
+     * @param config a configuration that has been {@linkplain #complete(Config)
+     * completed}
+     * @param hubId the hub's ID
+     * @param store the hub's {@code RegistryStore} bean
      * @return the same configuration
      */
     public static Config store(Config config, String hubId, RegistryStore store) {
@@ -139,12 +161,14 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Adds to a configuration that is complete: the states of children of a hub are kept
-     * in a durable store. What the application has set for this very map stays.
-     * @param hubId which hub
-     * @param states the hub's bean of this type
-     * @param delay how long a state may wait for others to be written with it, in whole
-     * seconds; if 0, it is written before it is answered
+     * Back a hub's state map with a durable store. A map store that the application has
+     * configured for this map is preserved.
+     * @param config a configuration that has been {@linkplain #complete(Config)
+     * completed}
+     * @param hubId the hub's ID
+     * @param states the hub's {@code DurableStates} bean
+     * @param delay the write-behind delay, in whole seconds; if zero, each state is
+     * written before it is acknowledged
      * @return the same configuration
      */
     public static Config store(Config config, String hubId, DurableStates states, Duration delay) {
@@ -187,10 +211,10 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * A port of its own for members. On the port that members share with clients, which
-     * is Hazelcast's default, a connection to a member that does not answer (frozen, or
-     * cut off) makes its output thread spin, and the heartbeats to others that share the
-     * thread are not sent: they then suspect a member that is well.
+     * Use a dedicated port for members. By default, Hazelcast shares one port between
+     * members and clients. On that port, a connection to a frozen or disconnected member
+     * makes its output thread spin. Heartbeats on the other connections of that thread
+     * are then not sent, and a healthy member is suspected.
      */
     private static void network(Config config, HazelcastSettings settings) {
         boolean fixedPort = settings.join().hasFixedPort();
@@ -211,14 +235,15 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.tcp.join.port.try.count", "1")
             .setProperty("hazelcast.socket.connect.timeout.seconds", "2")
             .setProperty("hazelcast.max.join.seconds", "120")
-            // by default no address of IPv6 is found
+            // By default, Hazelcast does not find IPv6 addresses.
             .setProperty("hazelcast.prefer.ipv4.stack", String.valueOf(!settings.bindAddress().contains(":")));
     }
 
     private static TcpIpConfig addresses(Config config, HazelcastSettings settings) {
         return switch (settings.join()) {
             case AUTO -> {
-                // those who have gone are not waited for: who listens is found anyway
+                // Do not wait for former members. The port scan finds all running
+                // members.
                 config.setProperty("hazelcast.tcp.join.previously.joined.member.address.retention.seconds", "0");
                 yield LocalMembers.of(settings);
             }
@@ -232,21 +257,23 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.max.no.heartbeat.seconds", seconds(settings.heartbeatTimeout()))
             .setProperty("hazelcast.merge.first.run.delay.seconds", seconds(settings.mergeInterval()))
             .setProperty("hazelcast.merge.next.run.delay.seconds", seconds(settings.mergeInterval()))
-            // also how often a member is asked that still believes in the old master: it
-            // needs up to a heartbeat longer to miss it, and with the pause below ten
-            // times are over in a quarter of a second; then the survivors fall apart
+            // This also limits the retries to a member that still follows the old master.
+            // That member needs up to one more heartbeat to notice the failure. With the
+            // retry pause below, ten retries would take only 0.25 s, and the surviving
+            // members would split.
             .setProperty("hazelcast.mastership.claim.timeout.seconds", "60")
             .setProperty("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "0")
             .setProperty("hazelcast.invocation.retry.pause.millis", "50")
-            // a backup that meets a partition on its way is never acknowledged; whoever
-            // waits for it, a child on its way perhaps, would for five seconds
+            // A backup is never acknowledged if its partition is migrating. By default
+            // the caller, possibly a moving child, would wait 5 s for it.
             .setProperty("hazelcast.operation.backup.timeout.millis", "100")
-            // a partition whose way was cut refuses all calls until then, by default for
-            // five minutes; one that is still on its way is given its time
+            // A partition whose migration was interrupted rejects all calls until this
+            // timeout (5 minutes by default). A migration that is still running is not
+            // aborted.
             .setProperty("hazelcast.partition.migration.timeout", "5")
-            // a connection that was closed is tried again four times before its member is
-            // gone, with this pause or up to twice as long; a process that lives answers
-            // the first, since its kernel does, whatever pauses the JVM
+            // A closed connection is retried four times, after one to two times this
+            // interval, before its member is removed. A live process accepts the first
+            // retry even during a JVM pause, because the kernel completes the handshake.
             .setProperty("hazelcast.connection.monitor.interval", "5")
             .setProperty("hazelcast.operation.call.timeout.millis", String.valueOf(settings.callTimeout().toMillis()))
             .setProperty("hazelcast.graceful.shutdown.max.wait", seconds(settings.shutdownTimeout()));
@@ -262,10 +289,7 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.phone.home.enabled", "false");
     }
 
-    /**
-     * Hazelcast sends exceptions by Java serialisation; nothing else may come in this
-     * way.
-     */
+    /** Allow Java deserialization only for exceptions, which Hazelcast sends that way. */
     private static JavaSerializationFilterConfig javaFilter() {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);
         filter.getWhitelist()

@@ -14,8 +14,8 @@ import io.processhub.internal.hazelcast.DirectoryStrategy;
 import io.processhub.internal.runtime.MemberDirectory;
 
 /**
- * Adds to a configuration that was made for it, {@link HazelcastSettings.Join#DIRECTORY}
- * or {@link HazelcastSettings.Join#KUBERNETES}, where members are looked for.
+ * Adds member discovery to a configuration that was created for
+ * {@link HazelcastSettings.Join#DIRECTORY} or {@link HazelcastSettings.Join#KUBERNETES}.
  */
 public final class HazelcastDiscovery {
 
@@ -25,20 +25,24 @@ public final class HazelcastDiscovery {
     }
 
     /**
-     * Members are those that a directory knows.
+     * Discover members through a directory, such as a service registry.
+     * @param directory the source of member addresses
+     * @param config the configuration to modify
      * @return the same configuration
      */
     public static Config by(MemberDirectory directory, Config config) {
         join(config).getDiscoveryConfig()
             .addDiscoveryStrategyConfig(new DiscoveryStrategyConfig(new DirectoryStrategy.Factory(directory)));
-        // also how long a member waits that finds nobody: who is to come later, merges
+        // The second property also limits the wait of a member that finds no others.
+        // Members that appear later are merged.
         return config.setProperty("hazelcast.discovery.enabled", "true")
             .setProperty("hazelcast.wait.seconds.before.join", "1");
     }
 
     /**
-     * Names of the properties of Hazelcast's discovery by Kubernetes, with two that it
-     * reads and does not list.
+     * Return the properties that Hazelcast's Kubernetes discovery supports, including two
+     * that it reads but does not declare.
+     * @return the property names
      */
     public static List<String> kubernetesProperties() {
         return Stream
@@ -50,10 +54,11 @@ public final class HazelcastDiscovery {
     }
 
     /**
-     * Members are pods, found by Hazelcast itself.
-     * @param properties of Hazelcast's discovery by Kubernetes, such as
-     * {@code service-dns}
-     * @param port on which all members listen, unless the properties name another one
+     * Discover members with Hazelcast's Kubernetes discovery.
+     * @param properties the discovery properties, such as {@code service-dns}
+     * @param port the port on which all members listen, unless the properties specify
+     * another one
+     * @param config the configuration to modify
      * @return the same configuration
      */
     public static Config inKubernetes(Map<String, String> properties, int port, Config config) {

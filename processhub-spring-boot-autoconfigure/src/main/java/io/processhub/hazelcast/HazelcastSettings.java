@@ -4,25 +4,25 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a Hazelcast member of our own is made of.
+ * The settings of a Hazelcast member that ProcessHub starts.
  *
- * @param clusterName members of other names are not let in
- * @param bindAddress address of the interface to listen on, the only one; anyone who
- * reaches it may join
- * @param port first port to listen on
- * @param portCount how many ports are tried from {@code port} on, unless {@code join} is
- * {@link Join#TCP} or {@link Join#KUBERNETES}
+ * @param clusterName the cluster name; members with a different name cannot join
+ * @param bindAddress the only address on which the member listens; any process that can
+ * reach it may join
+ * @param port the first port to try
+ * @param portCount how many ports to try, starting at {@code port}; ignored for
+ * {@link Join#TCP} and {@link Join#KUBERNETES}
  * @param join how members find each other
- * @param members addresses for {@link Join#TCP}, {@code host:port}; all members should
- * know all
- * @param backups members besides the first that hold a row of the registry before its
- * write is confirmed, 1 to 6
- * @param heartbeatInterval time between two signs of life
- * @param heartbeatTimeout silence after which a member is removed; less than 4 s removes
- * members that pause
- * @param mergeInterval time between two attempts to find the other side of a split
- * @param callTimeout time limit of calls to other members
- * @param shutdownTimeout longest wait for backups when the member leaves in order
+ * @param members the {@code host:port} addresses for {@link Join#TCP}; each member should
+ * list all members
+ * @param backups how many other members must have a copy of a registry record before a
+ * write is acknowledged, from 1 to 6
+ * @param heartbeatInterval the time between heartbeats
+ * @param heartbeatTimeout the time without a heartbeat after which a member is removed;
+ * values below 4 s also remove members that only pause
+ * @param mergeInterval the time between attempts to find the other side of a partition
+ * @param callTimeout the timeout for calls to other members
+ * @param shutdownTimeout the maximum time to wait for backups during a graceful shutdown
  */
 public record HazelcastSettings(String clusterName, String bindAddress, int port, int portCount, Join join,
         List<String> members, int backups, Duration heartbeatInterval, Duration heartbeatTimeout,
@@ -31,25 +31,29 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
     /** How members find each other. */
     public enum Join {
 
-        /** On this machine: all who listen on one of our ports. */
+        /** Join the members that listen in the port range on this machine. */
         AUTO,
 
-        /** Not at all. */
+        /** Do not join any other member. */
         SINGLE,
 
-        /** By a list of addresses; this member listens on its port or fails. */
+        /**
+         * Join the members in a list of addresses. Startup fails if the port is in use.
+         */
         TCP,
 
-        /** In a directory, which {@link HazelcastDiscovery} adds. */
+        /**
+         * Join the members in a directory that is added with {@link HazelcastDiscovery}.
+         */
         DIRECTORY,
 
         /**
-         * In Kubernetes, as {@link HazelcastDiscovery} adds; this member listens on its
-         * port or fails.
+         * Join the pods that {@link HazelcastDiscovery} is configured to find. Startup
+         * fails if the port is in use.
          */
         KUBERNETES;
 
-        /** Whether others look for a member on one certain port. */
+        /** Return whether other members expect this member on one specific port. */
         boolean hasFixedPort() {
             return this == TCP || this == KUBERNETES;
         }
@@ -57,13 +61,17 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
     }
 
     /**
-     * Members of the cluster {@code processhub} on ports 5701 to 5710 of this machine,
-     * reachable only from it.
+     * The default settings: the cluster {@code processhub} on ports 5701 to 5710 of the
+     * loopback address.
      */
     public static final HazelcastSettings DEFAULT = new HazelcastSettings("processhub", "127.0.0.1", 5701, 10,
             Join.AUTO, List.of(), 1, Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(5),
             Duration.ofSeconds(8), Duration.ofSeconds(30));
 
+    /**
+     * Validate the settings.
+     * @throws IllegalArgumentException if a value is out of range
+     */
     public HazelcastSettings {
         members = List.copyOf(members);
         check(!clusterName.isBlank(), "cluster-name", clusterName, "text that is not blank");
@@ -81,12 +89,16 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
         check(shutdownTimeout.toSeconds() >= 1, "shutdown-timeout", shutdownTimeout, "at least 1 s");
     }
 
-    /** Whether members on this machine that have no port of their own are met. */
+    /**
+     * Return whether the port is in the default range, where members on this machine
+     * without a configured port can be found.
+     * @return {@code true} if the port is in the range of {@link #DEFAULT}
+     */
     public boolean hasUsualPort() {
         return this.port >= DEFAULT.port && this.port < DEFAULT.port + DEFAULT.portCount;
     }
 
-    /** Hazelcast counts in seconds. */
+    /** Hazelcast accepts only whole seconds. */
     private static boolean isWhole(Duration duration) {
         return duration.toNanosPart() == 0 && duration.toSeconds() <= Integer.MAX_VALUE;
     }
@@ -97,18 +109,35 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
         }
     }
 
+    /**
+     * Return a copy with a different cluster name.
+     * @param clusterName the cluster name
+     * @return the new settings
+     */
     public HazelcastSettings withClusterName(String clusterName) {
         return new HazelcastSettings(clusterName, this.bindAddress, this.port, this.portCount, this.join, this.members,
                 this.backups, this.heartbeatInterval, this.heartbeatTimeout, this.mergeInterval, this.callTimeout,
                 this.shutdownTimeout);
     }
 
+    /**
+     * Return a copy with a different port range.
+     * @param port the first port to try
+     * @param portCount how many ports to try
+     * @return the new settings
+     */
     public HazelcastSettings withPorts(int port, int portCount) {
         return new HazelcastSettings(this.clusterName, this.bindAddress, port, portCount, this.join, this.members,
                 this.backups, this.heartbeatInterval, this.heartbeatTimeout, this.mergeInterval, this.callTimeout,
                 this.shutdownTimeout);
     }
 
+    /**
+     * Return a copy with a different way of finding members.
+     * @param join how members find each other
+     * @param members the addresses for {@link Join#TCP}
+     * @return the new settings
+     */
     public HazelcastSettings withJoin(Join join, List<String> members) {
         return new HazelcastSettings(this.clusterName, this.bindAddress, this.port, this.portCount, join, members,
                 this.backups, this.heartbeatInterval, this.heartbeatTimeout, this.mergeInterval, this.callTimeout,

@@ -7,15 +7,20 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionFunction;
 import io.processhub.runtime.QuorumGuard;
 
 /**
- * Lets a registry map be written only while enough nodes are in the cluster. Hazelcast
- * asks after each change of its members and at each heartbeat, and goes by its last
- * answer until then; for the first time one heartbeat after its start. Before that, and
- * until there have been enough nodes, writes are refused. May be used from any thread.
+ * A split-brain protection function that allows writes to a hub's maps only while the
+ * cluster has enough members. Hazelcast evaluates it after each membership change and at
+ * each heartbeat, and caches the result in between. Writes are rejected until the first
+ * evaluation, one heartbeat after startup, and until the cluster has had enough members.
+ * This class is thread-safe.
  */
 public final class MapQuorum implements SplitBrainProtectionFunction, QuorumGuard {
 
     private volatile int required;
 
+    /**
+     * Create a function.
+     * @param required the initial minimum number of members
+     */
     public MapQuorum(int required) {
         this.required = required;
     }

@@ -80,7 +80,7 @@ class NeighboursTest {
                 await().atMost(Duration.ofSeconds(20))
                     .untilAsserted(() -> assertThat(warnings(log)).singleElement()
                         .asString()
-                        .contains("nobody answers as a member on port " + silent.getLocalPort()));
+                        .contains("No member responds on port " + silent.getLocalPort()));
             }
         }
     }

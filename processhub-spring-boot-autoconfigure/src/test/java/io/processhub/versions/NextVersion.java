@@ -36,16 +36,16 @@ final class NextVersion extends OwnLoader {
      */
     NextVersion(Path directory) throws IOException {
         this.directory = directory;
-        change("protocol/Message.java",
+        change("internal/protocol/Message.java",
                 (source) -> withKind(withField(source, "Hello", "\"from a later version\""), "Message", "News",
                         "String text", "")
                     .replaceFirst("interface Message\\s+permits ", "interface Message permits Message.News, "));
-        change("protocol/RegistryCommand.java",
+        change("internal/protocol/RegistryCommand.java",
                 (source) -> withKind(withField(source, "Create", "\"from a later version\""), "RegistryCommand", "Mark",
                         "ChildKey key", "@Override public ChildRecord apply(ChildRecord current) { return current; }"));
         // members that do not know it would lose it, so it is empty until all do
         change("Claim.java", (source) -> withField(source, "Claim", "\"\""));
-        change("hazelcast/wire/Kinds.java", (source) -> source.replace("ROWS = Map.of(",
+        change("internal/hazelcast/wire/Kinds.java", (source) -> source.replace("ROWS = Map.of(",
                 "ROWS = Map.of(240, List.of(Message.News.class, RegistryCommand.Mark.class), "));
         compile();
     }

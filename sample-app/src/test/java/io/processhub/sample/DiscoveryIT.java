@@ -71,7 +71,7 @@ class DiscoveryIT {
                 "%d JVMs started at once formed a cluster after %d ms, %d ms after the first one looked for"
                         + " others%n",
                 MEMBERS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
-                times("runs on").max().orElseThrow() - times("members are found").min().orElseThrow());
+                times("runs on").max().orElseThrow() - times("Discovering members").min().orElseThrow());
         return nodes;
     }
 

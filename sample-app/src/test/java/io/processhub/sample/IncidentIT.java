@@ -68,7 +68,7 @@ class IncidentIT {
             park(trial);
             drain(trial);
             reset(trial);
-            assertThat(cluster.log()).noneMatch((line) -> line.contains("nobody answers as a member"));
+            assertThat(cluster.log()).noneMatch((line) -> line.contains("No member responds on port"));
             assertThat(cluster.errors()).isZero();
         }
     }

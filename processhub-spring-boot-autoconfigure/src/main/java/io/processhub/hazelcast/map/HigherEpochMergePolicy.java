@@ -10,9 +10,9 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unites the registry maps of two sides after a split: of two rows of one child, the
- * newer one stays. No row of either side is lost. Public because Hazelcast makes it by
- * its name; only for registry maps.
+ * Merges the registry maps after a network partition. If both sides have a record for a
+ * child, the newer record wins. Records that exist on only one side are retained. Public
+ * because Hazelcast instantiates it by name; use it only for registry maps.
  */
 public final class HigherEpochMergePolicy
         implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, IdentifiedDataSerializable {
@@ -43,12 +43,12 @@ public final class HigherEpochMergePolicy
 
     @Override
     public void writeData(ObjectDataOutput out) {
-        // it has no state
+        // Stateless.
     }
 
     @Override
     public void readData(ObjectDataInput in) {
-        // it has no state
+        // Stateless.
     }
 
 }

@@ -11,9 +11,9 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unites the maps of states of two sides after a split: of two states of one child, the
- * one with the greater epoch stays, and under the same epoch the one that was written
- * later. Public because Hazelcast makes it by its name; only for maps of states.
+ * Merges the state maps after a network partition. The state with the higher epoch wins,
+ * or the later write if the epochs are equal. Public because Hazelcast instantiates it by
+ * name; use it only for state maps.
  */
 public final class NewerStateMergePolicy
         implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, IdentifiedDataSerializable {
@@ -45,12 +45,12 @@ public final class NewerStateMergePolicy
 
     @Override
     public void writeData(ObjectDataOutput out) {
-        // it has no state
+        // Stateless.
     }
 
     @Override
     public void readData(ObjectDataInput in) {
-        // it has no state
+        // Stateless.
     }
 
 }

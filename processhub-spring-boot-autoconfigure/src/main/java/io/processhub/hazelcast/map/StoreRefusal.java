@@ -5,8 +5,8 @@ import java.io.Serial;
 import com.hazelcast.spi.exception.SilentException;
 
 /**
- * The durable store refuses something: as Hazelcast carries it to whoever asked, without
- * logging each of them as an error.
+ * Thrown if the durable store rejects an operation. Hazelcast passes it to the caller
+ * without logging an error.
  */
 public final class StoreRefusal extends RuntimeException implements SilentException {
 

@@ -17,8 +17,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /**
- * Says which hubs there are where one is injected and none is named. Asked before Boot's
- * own analyzer, which knows beans and not hubs.
+ * Lists the hubs if an injection point does not specify which hub it needs. Runs before
+ * Spring Boot's analyzer, which would list only bean names.
  */
 @Order(0)
 final class AmbiguousHubFailureAnalyzer extends AbstractInjectionFailureAnalyzer<NoUniqueBeanDefinitionException> {
@@ -45,10 +45,10 @@ final class AmbiguousHubFailureAnalyzer extends AbstractInjectionFailureAnalyzer
     private static FailureAnalysis analysis(String type, List<String> hubs, String who,
             NoUniqueBeanDefinitionException cause) {
         return new FailureAnalysis(
-                who + " needs a " + type + ", and this application has one for each of its hubs: "
+                who + " needs a " + type + ", but this application has one for each of its hubs: "
                         + String.join(", ", hubs) + ".",
-                "Say which one where it is injected: @Qualifier(\"" + hubs.getFirst() + "\") " + type + " hub. Or set "
-                        + HubRegistrar.PRIMARY + " to the name of the hub that is meant where none" + " is named.",
+                "Add a qualifier to the injection point: @Qualifier(\"" + hubs.getFirst() + "\") " + type
+                        + " hub. Or set " + HubRegistrar.PRIMARY + " to the name of the hub to inject by default.",
                 cause);
     }
 

@@ -11,15 +11,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * What the members of one application have in common, and those of others have not: its
- * name, or the class that is annotated with {@code @SpringBootApplication}. That stays
- * the same on all machines and in later versions, unlike a path or the name of a jar.
+ * Determines the name that identifies the members of one application: {@code
+ * spring.application.name}, or else the name of the {@code @SpringBootApplication} class.
+ * Unlike a path or a jar name, it is the same on all machines and across versions.
  */
 final class ApplicationName {
 
     private static final Logger log = EscapingLogger.of(ApplicationName.class);
 
-    /** Of applications that are not Boot's. */
+    /** The fallback if there is no {@code @SpringBootApplication} class. */
     private static final String NONE = "processhub";
 
     private ApplicationName() {
@@ -36,7 +36,9 @@ final class ApplicationName {
             Class<?> type = beans.getType(bean);
             if (type != null) {
                 String name = ClassUtils.getUserClass(type).getName();
-                log.info("spring.application.name is not set, so members of {} are the same application", name);
+                log.info(
+                        "spring.application.name is not set, so the class name {} identifies the members of this application.",
+                        name);
                 return name;
             }
         }

@@ -24,9 +24,7 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.util.ClassUtils;
 
-/**
- * Has the database of the application say who votes, if the strategy wants an arbiter.
- */
+/** Creates the arbiter that stores the voter set in the application's database. */
 public final class DatabaseArbitration {
 
     private static final Logger log = EscapingLogger.of(DatabaseArbitration.class);
@@ -41,9 +39,9 @@ public final class DatabaseArbitration {
     }
 
     /**
-     * The arbiter of a hub.
-     * @throws HubStartException if it takes one, and there is no database, or it cannot
-     * be used
+     * Return the hub's arbiter, or {@link Arbiter#NONE} if its strategy does not use one.
+     * @throws HubStartException if an arbiter is needed and the database is missing or
+     * unusable
      */
     public static Arbiter of(ProcessHubProperties properties, HubSettings settings, ListableBeanFactory beans) {
         if (settings.partitionTolerance().arbiterOutage().isEmpty()) {
@@ -52,17 +50,17 @@ public final class DatabaseArbitration {
         ClassLoader classes = ClassUtils.getDefaultClassLoader();
         if (!ClassUtils.isPresent(JDBC, classes)) {
             throw refused("Spring JDBC is not on the class path",
-                    "Add org.springframework.boot:spring-boot-starter-jdbc to the build of the application", null);
+                    "Add org.springframework.boot:spring-boot-starter-jdbc to the application's dependencies", null);
         }
         return Jdbc.arbiter(properties.durability(), settings, beans, ClassUtils.isPresent(HIKARI, classes));
     }
 
     private static HubStartException refused(String problem, String action, @Nullable Throwable cause) {
-        return new HubStartException(STRATEGY + " lets a database have the casting vote, and " + problem + ".",
+        return new HubStartException(STRATEGY + " uses a database as arbiter, but " + problem + ".",
                 action + ", or choose another strategy.", cause);
     }
 
-    /** What refers to classes that an application may lack. */
+    /** A separate class, because it refers to optional dependencies. */
     private static final class Jdbc {
 
         static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans,
@@ -71,11 +69,10 @@ public final class DatabaseArbitration {
             if (database == null) {
                 List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
                 throw names.isEmpty() ? refused("there is no DataSource", "Set spring.datasource.url", null)
-                        : refused(
-                                "there are several DataSources, of which none is @Primary: " + String.join(", ", names),
+                        : refused("there are several DataSources and none is @Primary: " + String.join(", ", names),
                                 "Mark one of them with @Primary", null);
             }
-            // whatever makes the tables has done so before Boot gives this out
+            // Spring Boot runs schema initializers before it creates these beans.
             beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
             });
             DurableTables tables = Setting.under(DurableDatabase.PREFIX, properties::toTables);
@@ -85,29 +82,30 @@ public final class DatabaseArbitration {
                     settings.lease().duration());
         }
 
-        /** Sees to it that there is a table; answers whether the database does. */
+        /** Create or verify the table, and return whether the database is reachable. */
         private static boolean prepare(DurabilityProperties properties, DurableTables tables, DataSource database) {
             try (StartupWait _ = StartupWait.begin("for the database of " + STRATEGY)) {
                 if (DurableDatabase.isCreated(properties, database)) {
                     tables.createForArbiter(database);
                 }
                 if (tables.isArbiterMissingFrom(database)) {
-                    throw refused("it has no table " + tables.prefix() + "RULING",
-                            "Set " + DurableDatabase.PREFIX + ".initialize-schema to always, or create the table by the"
-                                    + " script io/processhub/durability/arbiter-*.sql in the jar of this library",
+                    throw refused("the database has no table " + tables.prefix() + "RULING",
+                            "Set " + DurableDatabase.PREFIX
+                                    + ".initialize-schema to always, or create the table with the"
+                                    + " script io/processhub/durability/arbiter-*.sql in the ProcessHub jar",
                             null);
                 }
                 if (DurableTables.isEmbedded(database)) {
-                    log.warn("the database of {} lives in this JVM, and other members cannot ask it: have one only",
-                            STRATEGY);
+                    log.warn("The arbiter database for {} is embedded, so other members cannot reach it. Run a single"
+                            + " member or configure a shared database.", STRATEGY);
                 }
                 return true;
             }
             catch (UnsupportedDatabaseException ex) {
-                throw refused(String.valueOf(ex.getMessage()), "Let the DataSource name another database", ex);
+                throw refused(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
-                log.warn("the database of {} does not answer: no child runs until it does ({})", STRATEGY,
+                log.warn("The arbiter database for {} is unreachable. No children run until it responds: {}", STRATEGY,
                         String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
                 return false;
             }

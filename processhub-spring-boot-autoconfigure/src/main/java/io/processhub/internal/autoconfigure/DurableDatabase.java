@@ -22,11 +22,9 @@ import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /**
- * The application's database, with the tables.
+ * The application's database and the tables that store durable children.
  *
- * @param source where it is
- * @param tables which tables
- * @param timeLimit how long it may take
+ * @param timeLimit the timeout for database operations
  * @param hubId the {@code hub_id} of the hub's rows
  */
 record DurableDatabase(DataSource source, DurableTables tables, Duration timeLimit, String hubId) {
@@ -36,8 +34,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
     private static final Logger log = EscapingLogger.of(DurableDatabase.class);
 
     /**
-     * Finds the database and makes sure that it has the tables.
-     * @throws HubStartException if there is none, or it cannot be used
+     * Find the database, and create or verify the tables.
+     * @throws HubStartException if the database is missing or unusable
      */
     static DurableDatabase prepare(DurabilityProperties properties, String hubId, ObjectProvider<DataSource> databases,
             ListableBeanFactory beans) {
@@ -45,8 +43,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
         if (database == null) {
             throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
         }
-        // Flyway, Liquibase or spring.sql.init may make the tables: Boot lets them do so
-        // before it gives out whatever talks JDBC
+        // Flyway, Liquibase or spring.sql.init may create the tables. Spring Boot runs
+        // them before it creates these beans.
         beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
         });
         DurableTables tables = Setting.under(PREFIX, properties::toTables);
@@ -59,11 +57,11 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
         }
         catch (UnsupportedDatabaseException ex) {
             throw new HubStartException(PREFIX + ".store is jdbc: " + ex.getMessage() + ".",
-                    "Let the DataSource name another database, or set " + PREFIX + ".store to none.", ex);
+                    "Point the DataSource at a supported database, or set " + PREFIX + ".store to none.", ex);
         }
         catch (PermissionDeniedDataAccessException ex) {
             throw new HubStartException(
-                    PREFIX + ".store is jdbc, and the database does not let the user of the DataSource read the tables "
+                    PREFIX + ".store is jdbc, but the DataSource's user is not allowed to read the tables "
                             + tables.prefix() + "CHILD and " + tables.prefix() + "STATE: " + ex.getMessage() + ".",
                     "Grant this user select, insert, update and delete on both tables.", ex);
         }
@@ -87,28 +85,28 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
             throw ex;
         }
         catch (DataAccessException | IllegalStateException ex) {
-            log.warn("the database of {} does not answer: starts and stops are refused until it does ({})", PREFIX,
+            log.warn("The database for {} is unreachable. Starts and stops are rejected until it responds: {}", PREFIX,
                     String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
             return;
         }
         if (missing) {
             throw new HubStartException(
-                    PREFIX + ".store is jdbc, and the database has no table " + tables.prefix() + "CHILD or no table "
+                    PREFIX + ".store is jdbc, but the database has no table " + tables.prefix() + "CHILD or no table "
                             + tables.prefix() + "STATE.",
-                    "Set " + PREFIX + ".initialize-schema to always, or create the tables by the script"
-                            + " io/processhub/durability/schema-*.sql in the jar of this library.",
+                    "Set " + PREFIX + ".initialize-schema to always, or create the tables with the script"
+                            + " io/processhub/durability/schema-*.sql in the ProcessHub jar.",
                     null);
         }
     }
 
     private static HubStartException noneOf(List<String> names) {
         String problem = names.isEmpty() ? "there is no DataSource"
-                : "there are several DataSources, of which none is @Primary: " + String.join(", ", names);
+                : "there are several DataSources and none is @Primary: " + String.join(", ", names);
         String action = names.isEmpty()
                 ? "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url;"
                         + " or define a bean of type DataSource; or set " + PREFIX + ".store to none."
                 : "Mark one of them with @Primary, or set " + PREFIX + ".store to none.";
-        return new HubStartException(PREFIX + ".store is jdbc, and " + problem + ".", action, null);
+        return new HubStartException(PREFIX + ".store is jdbc, but " + problem + ".", action, null);
     }
 
 }

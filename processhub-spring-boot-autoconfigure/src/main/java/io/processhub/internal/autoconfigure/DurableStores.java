@@ -8,11 +8,9 @@ import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
 /**
- * What outlives all members.
+ * The stores that persist a hub's children and their checkpoints.
  *
- * @param registry the children
- * @param states their checkpoints
- * @param checkpointDelay how long one may wait to be written
+ * @param checkpointDelay the write-behind delay for checkpoints
  */
 record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay) {
 

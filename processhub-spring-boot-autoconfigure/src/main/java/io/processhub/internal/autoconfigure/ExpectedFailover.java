@@ -9,21 +9,22 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 
 /**
- * About how long children of a lost member do not run.
+ * An estimate of how long the children of a failed member are down.
  *
- * @param killed if its process has ended
- * @param cutOff if its machine has vanished, or the network between
- * @param cutOffWithMaster the same if the eldest member was among the lost
+ * @param killed the time if the member's process has exited
+ * @param cutOff the time if the member's machine or network connection has failed
+ * @param cutOffWithMaster the same, if the oldest member (Hazelcast's master) is also
+ * unreachable
  */
 record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMaster) {
 
-    /** From the end of a process to the removal of its node. */
+    /** The time from a process's exit until Hazelcast removes its node. */
     private static final Duration CLOSED_CONNECTION = Duration.ofMillis(500);
 
-    /** From the removal of a node to the start of its children, and then some. */
+    /** The time from a node's removal until its children start, with a margin. */
     private static final Duration TAKEOVER = Duration.ofSeconds(1);
 
-    /** How long a node waits before it becomes master in place of a silent one. */
+    /** How long a node waits before it replaces an unresponsive master. */
     static final Duration NEW_MASTER = Duration.ofSeconds(5);
 
     static ExpectedFailover of(HubSettings settings, HazelcastHeartbeat heartbeat) {
@@ -34,7 +35,7 @@ record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMas
         return new ExpectedFailover(killed(settings.lease()), cutOff, cutOff.plus(NEW_MASTER));
     }
 
-    /** Whether there is a side of a split that has to stop. */
+    /** Return whether the strategy stops children on one side of a partition. */
     static boolean needsQuorum(PartitionToleranceStrategy strategy) {
         return strategy.quorum(1) > 0;
     }
@@ -44,7 +45,7 @@ record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMas
         return waits ? lease.patience() : CLOSED_CONNECTION;
     }
 
-    /** For a line of the log. */
+    /** Describe the estimate for the log and for Actuator. */
     String text() {
         String text = "failover takes about " + seconds(this.killed) + " if a member is killed, " + seconds(this.cutOff)
                 + " if it is disconnected";

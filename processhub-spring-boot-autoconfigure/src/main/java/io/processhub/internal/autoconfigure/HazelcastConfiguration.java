@@ -35,13 +35,13 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * The Hazelcast member of all hubs: the application's own if it has one, otherwise one
- * that nobody else is given.
+ * Provides the Hazelcast member that all hubs share: the application's member if it has
+ * one, otherwise a private member that is not injected into the application's beans.
  */
 @Configuration(proxyBeanMethods = false)
 public class HazelcastConfiguration {
 
-    /** Bean of the member of our own. */
+    /** The bean name of the member that ProcessHub starts. */
     public static final String OWN = "processHubHazelcastInstance";
 
     private static final Set<String> MORE_THAN_WARNINGS = Set.of("info", "debug", "trace");
@@ -77,7 +77,6 @@ public class HazelcastConfiguration {
         });
     }
 
-    /** A member of our own, unless the application has an instance. */
     @Bean(name = OWN, defaultCandidate = false, destroyMethod = "")
     @ConditionalOnMissingBean(HazelcastInstance.class)
     HazelcastInstance processHubHazelcastInstance(OwnMember own) {
@@ -102,7 +101,7 @@ public class HazelcastConfiguration {
                 () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT));
     }
 
-    /** Whether somebody asks for more of Hazelcast's log than warnings. */
+    /** Return whether a Hazelcast logger is set to a level below {@code WARN}. */
     private static boolean isToTellAll(Environment environment) {
         Map<String, String> levels = Binder.get(environment)
             .bind("logging.level", Bindable.mapOf(String.class, String.class))
@@ -121,11 +120,11 @@ public class HazelcastConfiguration {
                 : Setting.under("processhub.cluster", () -> ClusterSecret.addTo(config, secret));
     }
 
-    /** Adds to the application's own Hazelcast configuration what hubs need. */
+    /** Adds the settings that hubs need to the application's Hazelcast configuration. */
     @Configuration(proxyBeanMethods = false)
     public static class Completion {
 
-        /** For configurations that are beans. */
+        /** Complete {@link Config} beans. */
         @Bean
         static BeanPostProcessor processHubHazelcastConfigCompletion(ObjectProvider<HubMaps> maps,
                 ObjectProvider<ProcessHubProperties> properties) {
@@ -140,7 +139,7 @@ public class HazelcastConfiguration {
             };
         }
 
-        /** For configurations that Boot reads from a file. */
+        /** Completes a configuration that Spring Boot reads from a file. */
         @Configuration(proxyBeanMethods = false)
         @ConditionalOnClass(HazelcastConfigCustomizer.class)
         static class OfFile {

@@ -8,12 +8,11 @@ import io.processhub.hazelcast.MapQuorum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the maps of a hub ask of the configuration of a Hazelcast member.
+ * The Hazelcast configuration that the maps of one hub need.
  *
- * @param hubId which hub
- * @param guarded whether they are written only while enough members are together
- * @param quorum how many that are
- * @param stores what outlives all members; null if nothing does
+ * @param guarded whether writes require split-brain protection
+ * @param quorum the function that implements that protection
+ * @param stores supplies the durable stores, or {@code null} if the hub is not durable
  */
 record HubMaps(String hubId, boolean guarded, MapQuorum quorum, Supplier<@Nullable DurableStores> stores) {
 

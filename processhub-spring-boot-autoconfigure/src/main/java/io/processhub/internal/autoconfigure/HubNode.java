@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * The Hazelcast instance that a hub uses, after a check that it can.
+ * The Hazelcast member that a hub uses, verified to be suitable.
  *
- * @param hazelcast a member, ours or the application's
- * @param cluster the hub's view of it
+ * @param hazelcast the member, started by ProcessHub or by the application
+ * @param cluster the hub's connection to the other members
  */
 record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoCloseable {
 
@@ -31,10 +31,10 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
 
     private static final String ACTION = """
             Do one of these:
-                - Define a bean of type com.hazelcast.config.Config instead of a HazelcastInstance: it is completed.
+                - Define a bean of type com.hazelcast.config.Config instead of a HazelcastInstance. ProcessHub adds its settings.
                 - Pass the configuration through io.processhub.hazelcast.HazelcastConfigs.complete(config) before \
-            the instance is made of it.
-                - Define the bean by @Bean(defaultCandidate = false): the hub then starts a member of its own.""";
+            creating the instance.
+                - Declare the instance with @Bean(defaultCandidate = false). The hub then starts its own member.""";
 
     HubNode {
         List<String> missing = missingFrom(hazelcast);
@@ -48,8 +48,9 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     /**
-     * The node of a hub, once its maps may be written.
-     * @param own a member of our own, null if the application has one
+     * Create a hub's node, and wait until its maps accept writes.
+     * @param own the member that ProcessHub started, or {@code null} to use the
+     * application's
      */
     static HubNode of(HubSettings settings, @Nullable HazelcastInstance own, Supplier<HazelcastInstance> applications,
             HubMaps maps) throws InterruptedException {
@@ -66,13 +67,12 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     private static HubStartException unsuitable(List<String> missing) {
-        return HubStartException.listing("The hub cannot use the application's Hazelcast instance as it is", missing,
-                ACTION);
+        return HubStartException.listing("The hub cannot use the application's Hazelcast instance", missing, ACTION);
     }
 
     /**
-     * What quorum strategies ask of an instance of the application.
-     * @throws HubStartException if its heartbeat is too fast for the lease
+     * Check that the application's instance suits a quorum strategy.
+     * @throws HubStartException if its heartbeat timeout is too short for the lease
      */
     private void checkQuorum(HubSettings settings) {
         if (!ExpectedFailover.needsQuorum(settings.partitionTolerance())) {
@@ -86,8 +86,8 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     /**
-     * What durable children ask of an instance of the application.
-     * @throws HubStartException if its registry map is not kept in the store
+     * Check that the application's instance suits durable children.
+     * @throws HubStartException if its maps are not backed by the durable stores
      */
     private void requireStore(String hubId) {
         String missing = HazelcastRequirements.missingStore(this.hazelcast, hubId);
@@ -97,14 +97,14 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     /**
-     * Finds out whether only members with the secret of the settings can join.
-     * @throws HubStartException if the application made the instance without
+     * Check that only members with the configured secret can join.
+     * @throws HubStartException if the application created the instance without it
      */
     void requireSecret() {
         if (!ClusterSecret.isIn(this.hazelcast.getConfig())) {
             throw unsuitable(
-                    List.of("Members join it that do not know processhub.cluster.secret: pass its configuration through"
-                            + " io.processhub.hazelcast.ClusterSecret.addTo before the instance is made of it."));
+                    List.of("Members can join it without processhub.cluster.secret: pass its configuration through"
+                            + " io.processhub.hazelcast.ClusterSecret.addTo before creating the instance."));
         }
     }
 
@@ -117,13 +117,19 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
         return HazelcastHeartbeat.of(this.hazelcast.getConfig());
     }
 
-    /** Whether children can run on it. A client that is not connected cannot say. */
+    /**
+     * Return whether the instance is a member. The class name is checked first, because a
+     * disconnected client cannot report its endpoint.
+     */
     static boolean isMember(HazelcastInstance hazelcast) {
         return !hazelcast.getClass().getName().startsWith("com.hazelcast.client.")
                 && hazelcast.getLocalEndpoint() instanceof Member;
     }
 
-    /** The only member among the instances of an application, or what it injects. */
+    /**
+     * Return the only member among the application's instances, or else the instance that
+     * Spring would inject.
+     */
     static HazelcastInstance memberOf(ObjectProvider<HazelcastInstance> applications) {
         List<HazelcastInstance> members = applications.stream().filter(HubNode::isMember).toList();
         return (members.size() == 1) ? members.getFirst() : applications.getObject();
@@ -131,7 +137,7 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
 
     private static List<String> missingFrom(HazelcastInstance hazelcast) {
         return isMember(hazelcast) ? HazelcastRequirements.missingFrom(hazelcast)
-                : List.of("It is a client, and children need members to run on.");
+                : List.of("It is a client, but children can run only on members.");
     }
 
 }

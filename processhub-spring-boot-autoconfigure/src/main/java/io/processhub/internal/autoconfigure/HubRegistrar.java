@@ -115,7 +115,7 @@ public final class HubRegistrar implements BeanRegistrar {
     private static RuntimeException sameId(HubView hub, HubView other) {
         String id = hub.properties().hubId();
         return Setting.invalid(hub.realName("processhub.hub-id"), id,
-                id + " (expected: another id than that of hub '" + other.name() + "')", null);
+                id + " (expected: an ID that differs from that of hub '" + other.name() + "')", null);
     }
 
     private static void requirePrimary(String primary, List<String> names) {

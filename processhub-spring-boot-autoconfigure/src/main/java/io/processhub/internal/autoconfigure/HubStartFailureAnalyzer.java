@@ -5,7 +5,7 @@ import io.processhub.internal.runtime.HubStartException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Reports what keeps a hub from starting, and what helps. */
+/** Reports a {@link HubStartException} with its suggested action. */
 final class HubStartFailureAnalyzer extends AbstractFailureAnalyzer<HubStartException> {
 
     @Override

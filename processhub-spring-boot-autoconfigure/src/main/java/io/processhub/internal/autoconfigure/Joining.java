@@ -19,18 +19,21 @@ import org.slf4j.Logger;
 
 import org.springframework.beans.factory.ObjectProvider;
 
-/** How a member of our own finds the others, and where it listens for them. */
+/**
+ * Determines where a member that ProcessHub starts listens, and how it finds the other
+ * members.
+ */
 final class Joining {
 
-    /** Instead of an address: let Spring Cloud find it. */
+    /** The bind address that lets Spring Cloud choose a network interface. */
     static final String FIRST_NON_LOOPBACK = "first-non-loopback";
 
     private static final Logger log = EscapingLogger.of(Joining.class);
 
     private static final String PREFIX = "processhub.cluster";
 
-    private static final String NEEDS_COMMONS = "there is no bean of type %s (expected: Spring Cloud Commons, with it"
-            + " switched on, or another value)";
+    private static final String NEEDS_COMMONS = "there is no bean of type %s (expected: Spring Cloud Commons present and"
+            + " enabled, or a different value)";
 
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
@@ -52,7 +55,7 @@ final class Joining {
         this.host = host;
     }
 
-    /** A configuration for the member; may be changed before it starts. */
+    /** Create the member's configuration. The caller may modify it. */
     Config config() {
         Mode mode = mode();
         String address = bindAddress(mode);
@@ -72,15 +75,16 @@ final class Joining {
     }
 
     /**
-     * How long to wait for the others. With its own settings Eureka shows a new instance
-     * after up to a minute: its server looks for news every 30 s, and so do its clients.
+     * Return how long to wait for the other members. With its defaults, Eureka takes up
+     * to a minute to list a new instance, because its server and its clients each refresh
+     * every 30 s.
      */
     Duration longestWait() {
         Duration set = this.properties.join().maxWait();
         return (set != null) ? set : (mode() == Mode.DISCOVERY_CLIENT) ? REGISTRIES_WAIT : USUAL_WAIT;
     }
 
-    /** What is set, or what auto stands for here. */
+    /** Return the configured mode, with {@code auto} resolved where possible. */
     private Mode mode() {
         ClusterProperties.Join join = this.properties.join();
         if (join.mode() != Mode.AUTO) {
@@ -106,12 +110,12 @@ final class Joining {
         };
     }
 
-    /** Whoever starts a second member with a port far away would wait for it in vain. */
+    /** Log the port range, because a member outside that range is never found. */
     private static void tellPorts(HazelcastSettings settings) {
         if (!settings.hasUsualPort()) {
             log.info(
-                    "members are looked for on the ports {} to {} of {} only: one of this cluster on another port is not"
-                            + " found, and runs the same children; processhub.cluster.port should be the same for all",
+                    "Searching for members only on ports {} to {} of {}. A member on another port is not found and"
+                            + " runs the same children. Use the same processhub.cluster.port for all members.",
                     settings.port(), settings.port() + settings.portCount() - 1, settings.bindAddress());
         }
     }
@@ -122,8 +126,8 @@ final class Joining {
             throw Setting.invalid(PREFIX + ".join.mode", "discovery-client",
                     NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"), null);
         }
-        log.info("members are found through {}{}", found,
-                isLoopback(address) ? "; this one listens on " + address + ", which other machines do not reach" : "");
+        log.info("Discovering members through {}.{}", found, isLoopback(address)
+                ? " This member listens on " + address + ", which other machines cannot reach." : "");
         return HazelcastDiscovery.by(found, config);
     }
 
@@ -134,7 +138,7 @@ final class Joining {
         String address = MemberAddress.resolved(this.properties.bindAddress());
         if (mode == Mode.KUBERNETES && isLoopback(address)) {
             throw Setting.invalid(PREFIX + ".bind-address", address,
-                    address + " (expected: an address that other pods reach, such as that of this pod, or "
+                    address + " (expected: an address that other pods can reach, such as this pod's IP, or "
                             + FIRST_NON_LOOPBACK + ")",
                     null);
         }

@@ -15,19 +15,17 @@ import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * Whether the lease of a member that is cut off is over before the others are told that
- * it is gone. Only quorum strategies have leases.
+ * Checks that a disconnected member's lease expires before Hazelcast removes the member,
+ * and that the related timeouts are consistent. Applies only to quorum strategies.
  *
- * @param settings lease and strategy
- * @param heartbeat when the others are told
- * @param intervalName property for the interval of the heartbeat
- * @param timeoutName property for its timeout
+ * @param intervalName the property that sets the heartbeat interval
+ * @param timeoutName the property that sets the heartbeat timeout
  */
 record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String intervalName, String timeoutName) {
 
-    private static final String ACTION = "Change the settings as said above, on all members alike. Properties that"
-            + " begin with hazelcast belong to the application's own Hazelcast configuration. Without quorum"
-            + " (processhub.partition-tolerance.strategy: divergence) there is no lease, and any times will do.";
+    private static final String ACTION = "Change the properties as described above, on all members. Properties that"
+            + " begin with hazelcast belong to the application's own Hazelcast configuration. These limits do not apply"
+            + " without a quorum (processhub.partition-tolerance.strategy: divergence).";
 
     private static final String LEASE_NAME = "processhub.lease-duration";
 
@@ -35,31 +33,34 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
 
     private static final String OUTAGE_NAME = "processhub.partition-tolerance.database.outage";
 
-    /** Members end two leases early, and the next answer may take one. */
+    /**
+     * Members stop two leases before the outage limit, and the next database response may
+     * take another lease.
+     */
     private static final int LEASES_IN_OUTAGE = 4;
 
-    /** Check for a member of our own. */
+    /** Create a check for a member that ProcessHub configures. */
     static LeaseCheck ofOwn(HubSettings settings, HazelcastHeartbeat heartbeat) {
         return new LeaseCheck(settings, heartbeat, "processhub.cluster.heartbeat-interval",
                 "processhub.cluster.heartbeat-timeout");
     }
 
-    /** Check for what the application has configured itself. */
+    /** Create a check for a member that the application configures. */
     static LeaseCheck ofApplications(HubSettings settings, HazelcastHeartbeat heartbeat) {
         return new LeaseCheck(settings, heartbeat, HazelcastHeartbeat.INTERVAL, HazelcastHeartbeat.TIMEOUT);
     }
 
     /**
-     * Ends the start of the application if something is wrong.
-     * @throws HubStartException if so, with all of it
+     * Check this hub.
+     * @throws HubStartException with all conflicts, if there are any
      */
     void require() {
         requireNone(conflicts());
     }
 
     /**
-     * Ends the start of the application if something is wrong with one of its hubs.
-     * @throws HubStartException if so, with all of it
+     * Check all hubs.
+     * @throws HubStartException with all conflicts, if there are any
      */
     static void requireAll(List<HubSettings> hubs, Function<HubSettings, LeaseCheck> checks) {
         requireNone(hubs.stream()
@@ -72,11 +73,11 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
 
     private static void requireNone(List<String> conflicts) {
         if (!conflicts.isEmpty()) {
-            throw HubStartException.listing("Lease and failure detection do not fit together", conflicts, ACTION);
+            throw HubStartException.listing("The lease and failure detection settings conflict", conflicts, ACTION);
         }
     }
 
-    /** What is wrong and what to do about it, one text for each; empty if nothing is. */
+    /** Return a description of each conflict and its remedy. */
     List<String> conflicts() {
         List<String> conflicts = new ArrayList<>();
         if (ExpectedFailover.needsQuorum(this.settings.partitionTolerance())) {
@@ -92,9 +93,9 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
         Duration lease = this.settings.lease().duration();
         if (timeout().compareTo(lease.multipliedBy(2)) < 0) {
             conflicts.add(timeoutText() + ", less than twice " + LEASE_NAME + ", " + text(lease)
-                    + ": the others could be told that a member is gone which still runs its children. Set "
-                    + this.timeoutName + " to " + text(wholeSeconds(lease.multipliedBy(2))) + " or more, or "
-                    + LEASE_NAME + " to " + text(timeout().dividedBy(2)) + " or less.");
+                    + ": a member could be removed while it still runs its children. Set " + this.timeoutName + " to "
+                    + text(wholeSeconds(lease.multipliedBy(2))) + " or more, or " + LEASE_NAME + " to "
+                    + text(timeout().dividedBy(2)) + " or less.");
         }
     }
 
@@ -102,8 +103,8 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
         Duration interval = this.heartbeat.interval();
         if (timeout().compareTo(interval.multipliedBy(2)) <= 0) {
             conflicts.add(timeoutText() + ", not more than twice " + this.intervalName + ", " + text(interval)
-                    + ": one heartbeat that comes late would remove a member. Set " + this.timeoutName
-                    + " to more than " + text(interval.multipliedBy(2)) + ", or " + this.intervalName + " to less than "
+                    + ": a single late heartbeat would remove a member. Set " + this.timeoutName + " to more than "
+                    + text(interval.multipliedBy(2)) + ", or " + this.intervalName + " to less than "
                     + text(timeout().dividedBy(2)) + ".");
         }
     }
@@ -113,8 +114,8 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
         if (this.settings.partitionTolerance() instanceof DynamicQuorum strategy
                 && strategy.threshold().compareTo(least) <= 0) {
             conflicts.add(THRESHOLD_NAME + " is " + text(strategy.threshold()) + ", and " + timeoutText()
-                    + ": members lost in a split, of which the last are noticed 5s after the timeout, would be"
-                    + " forgotten before. Set " + THRESHOLD_NAME + " to more than " + text(least) + ".");
+                    + ": members lost in a partition may be detected up to 5s after the timeout, and would stop counting toward"
+                    + " the quorum too early. Set " + THRESHOLD_NAME + " to more than " + text(least) + ".");
         }
     }
 
@@ -124,7 +125,7 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
                 && strategy.outage().compareTo(least) < 0) {
             conflicts.add(OUTAGE_NAME + " is " + text(strategy.outage()) + ", less than " + LEASES_IN_OUTAGE + " times "
                     + LEASE_NAME + ", " + text(this.settings.lease().duration())
-                    + ": members would stop their children before they have asked the database again. Set "
+                    + ": members would stop their children before they could query the database again. Set "
                     + OUTAGE_NAME + " to " + text(wholeSeconds(least)) + " or more.");
         }
     }

@@ -7,9 +7,9 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Ends the start with one sentence where Spring Boot or Java are older than this library
- * needs, before its classes are looked for and not found. Uses only what Boot 3 has too,
- * and is compiled for Java 17 (see pom.xml).
+ * Fails startup with a clear message if Spring Boot or Java is too old, before a class
+ * fails to load. Uses only APIs that Spring Boot 3 has, and is compiled for Java 17 (see
+ * pom.xml).
  */
 final class OldPlatform implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
@@ -29,7 +29,7 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
         int major = Integer.parseInt(numbers[0]);
         if (major < MAJOR || (major == MAJOR && Integer.parseInt(numbers[1]) < MINOR)) {
             throw new Refusal("ProcessHub needs Spring Boot " + MAJOR + "." + MINOR + " or later; this is Spring Boot "
-                    + boot + ".", "Let the build of the application use a later Spring Boot.");
+                    + boot + ".", "Upgrade the application to a later version of Spring Boot.");
         }
         if (java < JAVA) {
             throw new Refusal("ProcessHub needs Java " + JAVA + " or later; this is Java " + java + ".",
@@ -37,7 +37,7 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
         }
     }
 
-    /** Something is too old. */
+    /** Thrown if Spring Boot or Java is too old. */
     static final class Refusal extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -51,7 +51,7 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
 
     }
 
-    /** Prints it without a stack trace. */
+    /** Reports the failure without a stack trace. */
     static final class Analyzer extends AbstractFailureAnalyzer<Refusal> {
 
         @Override

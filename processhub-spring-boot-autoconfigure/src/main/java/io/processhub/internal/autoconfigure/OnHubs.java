@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether the configuration names several hubs, by {@code processhub.hubs}. */
+/** Matches if {@code processhub.hubs} names any hubs. */
 public final class OnHubs implements Condition {
 
     @Override
@@ -14,7 +14,7 @@ public final class OnHubs implements Condition {
         return !HubNames.of(context.getEnvironment()).isEmpty();
     }
 
-    /** Whether it does not, so that there is one. */
+    /** Matches if there are no named hubs, which means that there is a single hub. */
     public static final class None implements Condition {
 
         @Override

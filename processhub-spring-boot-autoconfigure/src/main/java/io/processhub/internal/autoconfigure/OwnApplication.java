@@ -10,8 +10,9 @@ import io.processhub.internal.type.ChildTypes;
 import org.springframework.core.env.Environment;
 
 /**
- * What a member tells the others of its application. The version is that of the jar,
- * which Boot reads from its manifest, unless the application says otherwise.
+ * Builds the description of this application that is sent to other members. Unless {@code
+ * spring.application.version} is set, Spring Boot reads the version from the jar's
+ * manifest.
  */
 final class OwnApplication {
 
@@ -20,7 +21,8 @@ final class OwnApplication {
 
     static Member.Application of(Environment environment, ChildTypes types, Collection<String> sources,
             StaticChildren children) {
-        // one that only calls children has said so, too: no type has an empty name
+        // An empty set would mean "unknown". A member without child types sends the empty
+        // name instead, which no type can have.
         Set<String> known = types.names().isEmpty() ? Set.of("") : Set.copyOf(types.names());
         return new Member.Application(environment.getProperty("spring.application.name", ""),
                 environment.getProperty("spring.application.version", ""), known, Set.copyOf(sources),

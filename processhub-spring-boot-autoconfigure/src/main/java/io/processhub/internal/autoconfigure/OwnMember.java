@@ -14,10 +14,10 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 
 /**
- * The Hazelcast member of our own, if it is needed: the application has no instance, or
- * only clients of other clusters. Whether an instance is a client shows when it is there,
- * so this is no bean of Hazelcast's type, which the application would have to tell from
- * its own.
+ * Holds the Hazelcast member that ProcessHub starts if the application has no instance,
+ * or has only clients of other clusters. A client can be recognized only after it has
+ * been created. This bean is therefore not a {@code HazelcastInstance}, which would make
+ * the application's injection points ambiguous.
  */
 final class OwnMember implements DisposableBean {
 
@@ -29,7 +29,7 @@ final class OwnMember implements DisposableBean {
         this.start = start;
     }
 
-    /** Starts it when it is asked for first. */
+    /** Return the member, starting it on first use. */
     synchronized HazelcastInstance get() {
         HazelcastInstance member = this.started;
         if (member == null) {
@@ -41,8 +41,8 @@ final class OwnMember implements DisposableBean {
     }
 
     /**
-     * When Hazelcast's first class is loaded, it warns at length of flags that the JVM
-     * has not, and that it can do without.
+     * Load Hazelcast without its long warning about missing JVM flags, which are
+     * optional.
      */
     private static void loadSilently() {
         String name = HazelcastInternals.INSTANCE_FACTORY;
@@ -54,7 +54,7 @@ final class OwnMember implements DisposableBean {
             Class.forName(name);
         }
         catch (ClassNotFoundException | LinkageError ex) {
-            // whoever needs it next reports it
+            // The error is reported when the member starts.
         }
         finally {
             logging.setLogLevel(name, before);
@@ -62,7 +62,8 @@ final class OwnMember implements DisposableBean {
     }
 
     /**
-     * The member beside the instances of an application; null if one of them is a member.
+     * Return this member, or {@code null} if one of the application's instances is a
+     * member.
      */
     @Nullable HazelcastInstance besides(ObjectProvider<HazelcastInstance> applications) {
         List<HazelcastInstance> instances = applications.stream().toList();

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
- * Finds the strategies that the properties name: built-in ones, or beans of the
- * application.
+ * Builds a hub's settings, resolving each strategy to a built-in implementation or to a
+ * bean of the application.
  */
 final class Strategies {
 
@@ -54,7 +54,10 @@ final class Strategies {
                 () -> settings.withCrashWindow(this.properties.restart().crashWindow()));
     }
 
-    /** Strategies of another member; beans are found by the same name, or not at all. */
+    /**
+     * Resolve another member's strategies. A custom strategy must exist here as a bean
+     * with the same name.
+     */
     private OwnerStrategies ofOther(Map<String, String> settings) {
         Strategies other = new Strategies(ComparedSettings.read(settings), this.beans);
         return new OwnerStrategies(other.distribution(), other.redundancy());
@@ -66,7 +69,7 @@ final class Strategies {
         }
     }
 
-    /** The other characters have a meaning in names of Hazelcast's maps. */
+    /** {@code @} and {@code *} have special meanings in Hazelcast's map names. */
     private static void requireName(String hubId) {
         if (hubId.isBlank()) {
             throw Setting.invalid("processhub.hub-id", hubId, "blank (expected: a name)", null);
@@ -118,11 +121,11 @@ final class Strategies {
     }
 
     /**
-     * What the properties say about one kind of strategy.
+     * The configured strategy of one kind.
      *
-     * @param kind part of the property's name
-     * @param id strategy that was chosen
-     * @param builtIn ids there are
+     * @param kind the kind's element in the property name
+     * @param id the configured strategy
+     * @param builtIn the IDs of the built-in strategies
      */
     private record Choice(String kind, String id, List<String> builtIn) {
 

@@ -16,15 +16,15 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.core.annotation.Order;
 
 /**
- * Says what is wrong with a value that a setting of the hub cannot have, and what was
- * probably meant. Asked before Boot's own analyzer, which would tell of exceptions.
+ * Explains why a {@code processhub} property value cannot be bound, and suggests a
+ * correction. Runs before Spring Boot's analyzer, which would report only the exceptions.
  */
 @Order(0)
 final class WrongValueFailureAnalyzer extends AbstractFailureAnalyzer<BindException> {
 
     private static final String PREFIX = "processhub.";
 
-    /** Its value stays out of the log. */
+    /** The suffix of the property whose value must not be logged. */
     private static final String SECRET = ".secret";
 
     @Override
@@ -57,7 +57,7 @@ final class WrongValueFailureAnalyzer extends AbstractFailureAnalyzer<BindExcept
         String description = "Invalid value '" + (name.endsWith(SECRET) ? "******" : property.getValue())
                 + "' for configuration property '" + name + "'"
                 + ((origin != null) ? " (originating from '" + origin + "')" : "") + ": " + reason;
-        return new FailureAnalysis(description, "Set the property to what is expected.", cause);
+        return new FailureAnalysis(description, "Set the property to a valid value.", cause);
     }
 
 }

@@ -21,8 +21,8 @@ import io.processhub.internal.runtime.MemberDirectory;
 import org.slf4j.Logger;
 
 /**
- * Lets Hazelcast look for members in a directory: when it starts, and later for the other
- * side of a split.
+ * A discovery strategy that reads member addresses from a {@link MemberDirectory}.
+ * Hazelcast uses it at startup, and later to find the other side of a partition.
  */
 public final class DirectoryStrategy extends AbstractDiscoveryStrategy {
 
@@ -41,8 +41,8 @@ public final class DirectoryStrategy extends AbstractDiscoveryStrategy {
     }
 
     /**
-     * By its IP address, not its name: Hazelcast knows itself, and whom it is connected
-     * to, by these.
+     * Resolve the host name, because Hazelcast recognizes itself and its connections by
+     * IP address.
      */
     private static Stream<DiscoveryNode> node(InetSocketAddress member) {
         try {
@@ -50,12 +50,11 @@ public final class DirectoryStrategy extends AbstractDiscoveryStrategy {
             return Stream.of(new SimpleDiscoveryNode(new Address(host, member.getPort())));
         }
         catch (UnknownHostException ex) {
-            log.debug("member at {} left out: its name has no address", member, ex);
+            log.debug("Skipping the member at {}: its host name cannot be resolved.", member, ex);
             return Stream.empty();
         }
     }
 
-    /** Makes the strategy for a Hazelcast member. */
     public record Factory(MemberDirectory directory) implements DiscoveryStrategyFactory {
 
         @Override

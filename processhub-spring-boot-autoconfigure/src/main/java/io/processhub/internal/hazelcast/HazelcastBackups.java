@@ -4,16 +4,16 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
 
-/** Whether what the maps hold outlives the loss of a member. */
+/** Checks whether the maps would survive the loss of a member. */
 public final class HazelcastBackups {
 
     private HazelcastBackups() {
     }
 
     /**
-     * Whether all members of the cluster have their share of the maps, and each part has
-     * its backups. Hazelcast alone also says so between a member's arrival and the moment
-     * at which the maps are divided anew.
+     * Return whether every member owns partitions and every partition has its backups.
+     * Hazelcast's own check also passes between a member's arrival and the start of
+     * repartitioning.
      */
     public static boolean areComplete(HazelcastInstance member) {
         PartitionService partitions = member.getPartitionService();

@@ -17,17 +17,17 @@ import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 
-/** Starts Hazelcast members of our own. */
+/** Starts Hazelcast members, and explains why a start failed. */
 public final class HazelcastMember {
 
     /**
-     * Starts members in another way than {@link #start(Config)}, if there is a bean of
-     * this type: tests put a network between them that they can cut.
+     * Replaces {@link #start(Config)} if there is a bean of this type. The test kit uses
+     * it to simulate network partitions.
      */
     @FunctionalInterface
     public interface Starter {
 
-        /** Starts a member and waits until it has joined a cluster or formed its own. */
+        /** Start a member and wait until it has joined a cluster or formed its own. */
         HazelcastInstance start(Config config);
 
     }
@@ -35,22 +35,21 @@ public final class HazelcastMember {
     private HazelcastMember() {
     }
 
-    /** Starts a member as {@link #start(Config)} does. */
     public static HazelcastInstance start(HazelcastSettings settings) {
         return start(HazelcastConfigs.of(settings));
     }
 
     /**
-     * Starts a member and waits until it has joined a cluster or formed its own. The
-     * caller shuts it down. Leaves nothing behind if it fails.
-     * @throws HubStartException if every port it may listen on is taken, or its cluster
-     * does not take it in
-     * @throws IllegalStateException if the JVM is told to end meanwhile
+     * Start a member and wait until it has joined a cluster or formed its own. The caller
+     * must shut it down. No resources remain open if the start fails.
+     * @throws HubStartException if all permitted ports are in use, or the cluster rejects
+     * the member
+     * @throws IllegalStateException if the JVM begins to shut down in the meantime
      */
     public static HazelcastInstance start(Config config) {
         TrainingRun.isolate(config);
-        try (StartupWait wait = StartupWait.begin("to be taken into the cluster '" + ClusterSecret.plainName(config)
-                + "', for two minutes at most; loggers of com.hazelcast tell more at level info")) {
+        try (StartupWait wait = StartupWait.begin("to join the cluster '" + ClusterSecret.plainName(config)
+                + "' (up to two minutes). For details, set logging.level.com.hazelcast to info.")) {
             return start(config, wait);
         }
     }
@@ -67,7 +66,7 @@ public final class HazelcastMember {
         }
         catch (IllegalStateException ex) {
             if (wait.isInterrupted()) {
-                throw new IllegalStateException("interrupted while the member waited to be taken into a cluster", ex);
+                throw new IllegalStateException("Interrupted while waiting to join the cluster", ex);
             }
             throw notTaken(ex);
         }
@@ -75,8 +74,8 @@ public final class HazelcastMember {
 
     private static HubStartException notTaken(IllegalStateException cause) {
         return new HubStartException(
-                "This member was not taken into the cluster. It has version " + HazelcastInternals.version()
-                        + " of Hazelcast: " + cause.getMessage() + ".",
+                "This member failed to join the cluster. It runs Hazelcast " + HazelcastInternals.version() + ": "
+                        + cause.getMessage() + ".",
                 "Use the same major and minor version of Hazelcast on all members. Spring Boot chooses the version unless"
                         + " the build overrides it, and changing it requires a stop of all members. For other causes, see the"
                         + " com.hazelcast log messages above.",
@@ -84,8 +83,8 @@ public final class HazelcastMember {
     }
 
     /**
-     * The operating system says it the same way when the address is not one of this
-     * machine.
+     * Return whether the address does not belong to this machine, which causes the same
+     * exception type as a port that is in use.
      */
     private static boolean isForeignAddress(BindException ex) {
         return String.valueOf(ex.getMessage()).contains("assign");
@@ -110,13 +109,13 @@ public final class HazelcastMember {
         return (count == 1)
                 ? new HubStartException(
                         "This member of the hub could not listen on " + where + ", port " + port + ": it is in use.",
-                        "End the process listening there, or choose another port by processhub.cluster.port, also in"
-                                + " processhub.cluster.join.members of all members.",
+                        "Stop the process that listens on this port, or change processhub.cluster.port and update"
+                                + " processhub.cluster.join.members on all members.",
                         cause)
                 : new HubStartException(
                         "This member of the hub could not listen on " + where + ": all ports from " + port + " to "
                                 + (port + count - 1) + " are in use.",
-                        "End the processes listening there, or choose another port by processhub.cluster.port.", cause);
+                        "Stop the processes that listen on these ports, or change processhub.cluster.port.", cause);
     }
 
 }

@@ -21,8 +21,8 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Hazelcast instance that an application made itself must have. Only looks,
- * changes nothing.
+ * Checks, without changing it, that a Hazelcast instance that the application created is
+ * suitable for hubs.
  */
 public final class HazelcastRequirements {
 
@@ -38,21 +38,18 @@ public final class HazelcastRequirements {
     private HazelcastRequirements() {
     }
 
-    /**
-     * What a running instance lacks, one sentence for each thing, for a failure analysis;
-     * empty if nothing.
-     */
+    /** Return one sentence for each requirement that the instance does not meet. */
     public static List<String> missingFrom(HazelcastInstance hazelcast) {
         Config config = hazelcast.getConfig();
         List<String> missing = new ArrayList<>();
         if (!(config.getSerializationConfig()
             .getDataSerializableFactories()
             .get(WireType.FACTORY_ID) instanceof WireFactory)) {
-            missing.add("It cannot read what hubs write: their serialization is not registered under number "
+            missing.add("It cannot deserialize hub data: ProcessHub's serialization factory is not registered with ID "
                     + WireType.FACTORY_ID + ".");
         }
         if (shutdownHookEnabled(config)) {
-            missing.add("Its shutdown hook would end it before the hub has handed over its children: set the property "
+            missing.add("Its shutdown hook would stop it before the hub has handed over its children: set the property "
                     + SHUTDOWN_HOOK + " to false.");
         }
         registryMap(config.findMapConfig(HazelcastConfigs.registryName("any")), missing);
@@ -61,17 +58,17 @@ public final class HazelcastRequirements {
     }
 
     /**
-     * What a running instance lacks to keep the maps of a hub in a durable store; null if
-     * nothing. It cannot be given it.
+     * Describe the problem if a hub's maps are not backed by the durable stores, or
+     * return {@code null}. Stores cannot be added to a running instance.
      */
     public static @Nullable String missingStore(HazelcastInstance hazelcast, String hubId) {
         String registry = HazelcastConfigs.registryName(hubId);
         String states = HazelcastConfigs.statesName(hubId);
         return isStored(hazelcast, registry, RegistryMapStore.class) && isStored(hazelcast, states, StateMapStore.class)
                 ? null
-                : "Its maps '" + registry + "' and '" + states + "' are not both kept in the durable store: pass its"
+                : "Its maps '" + registry + "' and '" + states + "' are not both backed by the durable store: pass its"
                         + " configuration through io.processhub.hazelcast.HazelcastConfigs.store, with the beans of type"
-                        + " RegistryStore and DurableStates, before the instance is made of it.";
+                        + " RegistryStore and DurableStates, before creating the instance.";
     }
 
     private static boolean isStored(HazelcastInstance hazelcast, String map, Class<?> by) {
@@ -91,17 +88,17 @@ public final class HazelcastRequirements {
                     + HigherEpochMergePolicy.class.getName() + ".");
         }
         if (map.getInMemoryFormat() != InMemoryFormat.OBJECT) {
-            missing.add(prefix + "would copy many rows for each write: set the in-memory format OBJECT.");
+            missing.add(prefix + "would copy many records for each write: set the in-memory format OBJECT.");
         }
         if (map.getBackupCount() == 0) {
-            missing.add(prefix + "would lose rows when a member crashes: set a backup count of at least 1.");
+            missing.add(prefix + "would lose records when a member crashes: set a backup count of at least 1.");
         }
     }
 
     private static void stateMap(MapConfig map, List<String> missing) {
         String prefix = "Its maps named '" + HazelcastConfigs.statesName("*") + "' ";
         if (!NewerStateMergePolicy.class.getName().equals(map.getMergePolicyConfig().getPolicy())) {
-            missing.add(prefix + "could go back to an older state in a merge: set the merge policy "
+            missing.add(prefix + "could revert to an older state in a merge: set the merge policy "
                     + NewerStateMergePolicy.class.getName() + ".");
         }
         if (map.getBackupCount() == 0) {
@@ -110,21 +107,20 @@ public final class HazelcastRequirements {
     }
 
     /**
-     * What to say at start if nothing but the lease keeps a member without quorum from
-     * writing to the registry map of a hub; null if something does. A running instance
-     * cannot be given it.
+     * Return a warning if a hub's registry map has no split-brain protection, or {@code
+     * null} if it has. Protection cannot be added to a running instance.
      */
     public static @Nullable String protectionWarning(HazelcastInstance hazelcast, String hubId) {
         Config config = hazelcast.getConfig();
         String map = HazelcastConfigs.registryName(hubId);
         String protection = config.findMapConfig(map).getSplitBrainProtectionName();
-        return isInForce(config, protection) ? null
-                : "The application's Hazelcast instance '" + hazelcast.getName() + "' has no split-brain protection"
-                        + " for the map '" + map + "': only the leases keep members without quorum from writing to it."
-                        + " To add this second wall, define a bean of type com.hazelcast.config.Config instead of the"
-                        + " instance, or pass its configuration through"
-                        + " io.processhub.hazelcast.HazelcastConfigs.protect, with the bean of type"
-                        + " MapQuorum, before the instance is made of it.";
+        return isInForce(config, protection) ? null : "The application's Hazelcast instance '" + hazelcast.getName()
+                + "' has no split-brain protection" + " for the map '" + map
+                + "': only the leases keep members without quorum from writing to it."
+                + " To add this extra safeguard, define a bean of type com.hazelcast.config.Config instead of the"
+                + " instance, or pass its configuration through"
+                + " io.processhub.hazelcast.HazelcastConfigs.protect, with the bean of type"
+                + " MapQuorum, before creating the instance.";
     }
 
     private static boolean isInForce(Config config, @Nullable String protection) {

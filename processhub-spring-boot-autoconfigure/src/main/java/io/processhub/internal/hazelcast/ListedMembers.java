@@ -94,7 +94,7 @@ public final class ListedMembers extends TcpIpConfig {
             return parts.port() == self.getPort() && InetAddress.ofLiteral(parts.host()).equals(self.getInetAddress());
         }
         catch (IllegalArgumentException | UnknownHostException ex) {
-            // a range, which includes other addresses
+            // The entry is a range, which also includes other addresses.
             return false;
         }
     }

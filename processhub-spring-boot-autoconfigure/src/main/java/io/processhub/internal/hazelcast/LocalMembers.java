@@ -11,14 +11,15 @@ import com.hazelcast.config.TcpIpConfig;
 import io.processhub.hazelcast.HazelcastSettings;
 
 /**
- * Members on the ports of this machine: those on which somebody listens at the moment,
- * and others that were added. Hazelcast asks for them when it starts, and whenever it
- * looks for the other side of a split. It would wait a second for ports without a
- * listener, and five for each of them after a split.
+ * The addresses of possible members on this machine: the ports that currently accept
+ * connections, plus any addresses that were added explicitly. Hazelcast reads the list at
+ * startup and whenever it searches for the other side of a partition. Closed ports are
+ * omitted because Hazelcast would wait 1 s for them at startup, and 5 s for each after a
+ * partition.
  */
 public final class LocalMembers extends TcpIpConfig {
 
-    /** The kernel answers, even if the process is paused. */
+    /** The kernel accepts a connection even if the process is paused. */
     private static final int TIMEOUT_MILLIS = 500;
 
     private final String address;
@@ -28,8 +29,8 @@ public final class LocalMembers extends TcpIpConfig {
     private final int count;
 
     /**
-     * Those who may find the member that has these settings. Whoever was given the second
-     * of the usual ports looks at the first one too.
+     * Create the list for a member. If its port is within the default range, the list
+     * also includes the lower ports of that range.
      */
     public static LocalMembers of(HazelcastSettings settings) {
         int first = settings.hasUsualPort() ? HazelcastSettings.DEFAULT.port() : settings.port();
@@ -53,7 +54,10 @@ public final class LocalMembers extends TcpIpConfig {
             .toList();
     }
 
-    /** One of several addresses, such as 10.0.0.*; Hazelcast knows which. */
+    /**
+     * Return whether the address is a pattern such as 10.0.0.*, which only Hazelcast can
+     * resolve.
+     */
     private boolean isPattern() {
         return this.address.contains("*") || this.address.contains("-");
     }

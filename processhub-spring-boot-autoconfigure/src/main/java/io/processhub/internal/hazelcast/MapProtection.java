@@ -10,22 +10,20 @@ import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 
 /**
- * Protection of the registry map of a hub on a running instance, as
- * {@link HazelcastConfigs#protect} has configured it.
+ * Waits for the split-brain protection that {@link HazelcastConfigs#protect} configures.
  */
 public final class MapProtection {
 
-    /** Scheduling may be late on a machine that is busy starting applications. */
+    /** Allows for scheduling delays on a machine that is busy starting applications. */
     private static final Duration MARGIN = Duration.ofSeconds(1);
 
     private MapProtection() {
     }
 
     /**
-     * Waits for Hazelcast's first look at the members, without which it refuses all
-     * writes, however many members there are. Waits for one heartbeat and a little, and
-     * not at all if too few members are here or the map is not protected.
-     * @throws InterruptedException if the thread is interrupted
+     * Wait until Hazelcast has first evaluated the protection. Until then it rejects all
+     * writes, regardless of the cluster size. Waits slightly longer than one heartbeat at
+     * most, and not at all if the cluster is too small or the map is not protected.
      */
     public static void awaitFirstLook(HazelcastInstance hazelcast, String hubId, MapQuorum quorum)
             throws InterruptedException {

@@ -13,10 +13,16 @@ import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 
-/** What a Hazelcast member of our own does in another way than others in its JVM. */
+/**
+ * Customizes logging and the search for other members, for one member that ProcessHub
+ * starts. Other Hazelcast instances in the JVM are not affected.
+ */
 public final class MemberContext implements MemberLauncher.Callbacks {
 
-    /** How long the only other member may pause while this one starts. */
+    /**
+     * How long a starting member waits for the only other member if that member is
+     * paused.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final MemberPortProbe greeting = new MemberPortProbe();
@@ -24,8 +30,8 @@ public final class MemberContext implements MemberLauncher.Callbacks {
     private final PeerMonitor peers = new PeerMonitor();
 
     /**
-     * For one member.
-     * @param config of which it will be made
+     * Add this object's listeners to the configuration of a member that is about to
+     * start.
      */
     public MemberContext(Config config) {
         MemberLog.prepare(config);
@@ -71,20 +77,21 @@ public final class MemberContext implements MemberLauncher.Callbacks {
         return node.isJoined() ? node.connectedAddresses() : List.of();
     }
 
-    /** Whether members are looked for on the ports of this machine. */
+    /** Return whether the member searches the ports of this machine. */
     private static boolean looksHere(MemberNode node) {
         return node.joinConfig().getTcpIpConfig() instanceof LocalMembers;
     }
 
     /**
-     * On a port of this machine there may be any program, which must not hold up a start;
-     * at an address that was named there is hardly another one.
+     * Return how long to wait for an unresponsive port. A local port may belong to any
+     * program, which must not delay startup. A configured address almost certainly
+     * belongs to a member.
      */
     private static Duration patience(MemberNode node) {
         return (looksHere(node) || node.isJoined()) ? Duration.ZERO : PATIENCE;
     }
 
-    /** Without those who are in the cluster already, whom nobody looks for. */
+    /** Return the addresses that do not belong to current members. */
     private static List<Address> others(MemberNode node, Collection<Address> addresses) {
         return addresses.stream().filter((address) -> !node.hasMember(address)).toList();
     }

@@ -17,9 +17,9 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Hazelcast member of our own logs: its warnings and errors, without those that
- * alarm for nothing. Levels of loggers would do the same to all members and clients of
- * this JVM.
+ * Filters the log of a member that ProcessHub starts, so that only relevant warnings and
+ * errors appear. Logger levels cannot do this, because they would affect all Hazelcast
+ * members and clients in the JVM.
  */
 public final class MemberLog implements LogListener {
 
@@ -28,9 +28,9 @@ public final class MemberLog implements LogListener {
     private static final String QUIET = "processhub.hazelcast.quiet";
 
     /**
-     * Warn at length that a member is gone, also in order, of which the hub has a line,
-     * that one stays alone that was told to, and of each answer and each of its own tasks
-     * that is late after a split or a pause.
+     * Loggers whose warnings are suppressed. They warn when a member leaves, even
+     * gracefully (the hub logs that itself), when a member is configured to run alone,
+     * and for each response or internal task that is late after a partition or a pause.
      */
     private static final List<String> ERRORS_ONLY = Stream
         .of("internal.partition.", "internal.server.tcp.", "instance.impl.Node", "internal.cluster.ClusterService",
@@ -41,8 +41,8 @@ public final class MemberLog implements LogListener {
         .toList();
 
     /**
-     * Nothing depends on their work any more when their member ends; what the last one
-     * could not write the hub says itself.
+     * Loggers that are suppressed during shutdown, when their failures no longer matter.
+     * {@code ShutdownFlush} reports the states that could not be written.
      */
     private static final List<String> UNTIL_THE_END = Stream
         .of("internal.partition.", "internal.cluster.", "internal.server.", "spi.impl.operationservice.",
@@ -60,16 +60,19 @@ public final class MemberLog implements LogListener {
 
     private static final String EXPIRED_HEARTBEAT = "Ignoring heartbeat from ";
 
-    /** What a member answers that has just left; the others go on without it. */
+    /**
+     * Occurs in responses from a member that has just left. The other members are not
+     * affected.
+     */
     private static final String HAS_LEFT = "Master: null";
 
-    /** Two applications on one machine, and both are fine. */
+    /** Logged when two different applications run on one machine, which is harmless. */
     private static final List<String> OTHER_CLUSTERS = List.of("members part of different cluster",
             "the target cluster has a different cluster-name");
 
     private final MemberNode node;
 
-    /** Whether this member asks everybody on its machine, and not those it was told. */
+    /** Whether this member probes all local ports, and so may contact other clusters. */
     private final boolean meetsOthers;
 
     private final ExpiredHeartbeats expiredHeartbeats;
@@ -82,14 +85,12 @@ public final class MemberLog implements LogListener {
                 && !ClusterSecret.isIn(config);
     }
 
-    /** Marks the configuration of a member that is to log in this way. */
+    /** Enable the filter in a member's configuration. */
     public static Config quieten(Config config) {
         return config.setProperty(TYPE, "slf4j").setProperty(QUIET, "true");
     }
 
-    /**
-     * Takes the mark off: the member logs whatever the levels of its loggers let pass.
-     */
+    /** Disable the filter, so that only the logger levels apply. */
     public static Config tellAll(Config config) {
         return config.setProperty(QUIET, "false");
     }
@@ -98,16 +99,17 @@ public final class MemberLog implements LogListener {
         return Boolean.parseBoolean(config.getProperty(QUIET));
     }
 
-    /** Before a member is made of the configuration. */
+    /** Turn off Hazelcast's own log output. Call this before the member starts. */
     static void prepare(Config config) {
         if (isQuiet(config)) {
-            // whoever comes first decides for all who choose no type
+            // The first factory that is created becomes the default for all instances in
+            // the JVM.
             Logger.newLoggerFactory("slf4j");
             config.setProperty(TYPE, "none");
         }
     }
 
-    /** As soon as the member can log. */
+    /** Install the filter. Call this as soon as the member can log. */
     static void listenTo(MemberNode node) {
         if (isQuiet(node.config())) {
             node.addLogListener(Level.WARNING, new MemberLog(node));
@@ -134,8 +136,8 @@ public final class MemberLog implements LogListener {
     }
 
     /**
-     * Whether somebody should read it.
-     * @param running whether the member has not begun to end
+     * Return whether a record should be logged.
+     * @param running whether the member has not begun to shut down
      */
     static boolean isWorthTelling(LogRecord line, boolean running) {
         return (isError(line) || !isOf(line, ERRORS_ONLY)) && (running || !isOf(line, UNTIL_THE_END))

@@ -20,9 +20,9 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
- * Finds out who listens at an address, by the word with which members begin to talk.
- * Hazelcast itself waits for minutes for somebody who accepts a connection and then says
- * nothing: another program, or a member that is paused.
+ * Checks whether a Hazelcast member listens at an address, by sending the member protocol
+ * header. Hazelcast itself waits for minutes if a peer, such as another program or a
+ * paused member, accepts a connection and never responds.
  */
 final class MemberPortProbe extends MembershipAdapter {
 
@@ -32,10 +32,16 @@ final class MemberPortProbe extends MembershipAdapter {
 
     private static final int CONNECT_MILLIS = 2_000;
 
-    /** A member that is starting on a busy machine listens seconds before it talks. */
+    /**
+     * On a busy machine, a starting member may listen for several seconds before it
+     * responds.
+     */
     private static final int ANSWER_MILLIS = 5_000;
 
-    /** For those who have not answered before; a packet may be lost and sent again. */
+    /**
+     * The timeout for addresses that failed before. It allows for one retransmitted
+     * packet.
+     */
     private static final int AGAIN_MILLIS = 1_500;
 
     private enum Who {
@@ -52,22 +58,22 @@ final class MemberPortProbe extends MembershipAdapter {
         this(ANSWER_MILLIS);
     }
 
-    /** Greeting that is answered in this time, or not at all. */
+    /** Create a probe with the given response timeout. */
     MemberPortProbe(int answerMillis) {
         this.answerMillis = answerMillis;
     }
 
-    /** Nobody needs to be told once more that a member is not there. */
+    /** Suppress the warning for a member whose removal has already been logged. */
     @Override
     public void memberRemoved(MembershipEvent event) {
         this.strangers.add(event.getMember().getAddress());
     }
 
     /**
-     * Those where a member answers or nobody listens: who is not there may come. Asks all
-     * at once.
-     * @param patience how long to go on asking if no member answers, but somebody keeps
-     * silent: that may be the only member, which is paused and will go on
+     * Probe the addresses concurrently. Return those at which a member responds, and
+     * those at which nothing listens, because a member may still start there.
+     * @param patience how long to keep probing if no member responds but some port is
+     * silent, because that port may belong to the only other member, which is paused
      */
     Collection<Address> withoutStrangers(Collection<Address> addresses, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
@@ -89,12 +95,15 @@ final class MemberPortProbe extends MembershipAdapter {
         return others;
     }
 
-    /** One that has just started, on a busy machine, may need twice the time. */
+    /**
+     * Probe a silent port again first, because a starting member on a busy machine may
+     * need twice the timeout.
+     */
     private void warnOf(Address address, Who who) {
         if (who == Who.STRANGER || ask(address, CONNECT_MILLIS, this.answerMillis) != Who.MEMBER) {
             log.warn(
-                    "nobody answers as a member on port {} of {}: there is another program, a member that is"
-                            + " paused, or a machine that cannot be reached; this member goes on without it",
+                    "No member responds on port {} of {}. The port belongs to another program or to a paused member, or"
+                            + " the machine is unreachable. Continuing without it.",
                     address.getPort(), address.getHost());
         }
     }

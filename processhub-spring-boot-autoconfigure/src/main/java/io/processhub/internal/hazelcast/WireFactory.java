@@ -17,7 +17,7 @@ import io.processhub.internal.hazelcast.map.StateEntryProcessor;
 import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hazelcast.wire.WireType;
 
-/** Makes empty instances for Hazelcast to read into. */
+/** Creates the empty instances into which Hazelcast deserializes. */
 public final class WireFactory implements DataSerializableFactory {
 
     @Override

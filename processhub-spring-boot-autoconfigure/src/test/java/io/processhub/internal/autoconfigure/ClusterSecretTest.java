@@ -74,7 +74,7 @@ class ClusterSecretTest {
     void aSecretThatIsBlankIsRefused() {
         runner(SECRET).run((context) -> assertThat(context).getFailure()
             .rootCause()
-            .hasMessageContaining("secret: blank (expected: a long text that nobody can guess)"));
+            .hasMessageContaining("secret: blank (expected: a long random string)"));
     }
 
     @Test
@@ -106,7 +106,7 @@ class ClusterSecretTest {
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
                 .isInstanceOf(HubStartException.class)
-                .hasMessageContaining("do not know processhub.cluster.secret"));
+                .hasMessageContaining("can join it without processhub.cluster.secret"));
     }
 
     private static ApplicationContextRunner runner(String setting) {

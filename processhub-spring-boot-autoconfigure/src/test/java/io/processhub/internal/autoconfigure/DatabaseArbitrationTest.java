@@ -67,7 +67,7 @@ class DatabaseArbitrationTest {
     void withoutADatabaseTheStartSaysWhatIsMissing() {
         this.runner.run((context) -> assertThat(context).getFailure()
             .rootCause()
-            .hasMessageContaining("lets a database have the casting vote, and there is no DataSource"));
+            .hasMessageContaining("uses a database as arbiter, but there is no DataSource"));
         this.runner.withClassLoader(new FilteredClassLoader(JdbcTemplate.class))
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
@@ -76,7 +76,7 @@ class DatabaseArbitrationTest {
             .withPropertyValues("processhub.durability.initialize-schema=never")
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
-                .hasMessageContaining("it has no table PROCESSHUB_RULING"));
+                .hasMessageContaining("the database has no table PROCESSHUB_RULING"));
     }
 
 }

@@ -44,7 +44,7 @@ class DatabaseAwayAtTheEndTest {
         startFive(application);
         List<Connection> taken = takeAll(application);
         CompletableFuture.runAsync(application::close).get(25, TimeUnit.SECONDS);
-        assertThat(output).containsOnlyOnce(" 5 children are not in the database");
+        assertThat(output).containsOnlyOnce("Failed to write the latest states of 5 children");
         giveBack(taken);
     }
 
@@ -61,7 +61,7 @@ class DatabaseAwayAtTheEndTest {
         giveBack(taken);
         await().atMost(Applications.LONG).until(() -> hub.members().size() == 1);
         second.close();
-        assertThat(output).doesNotContain("are not in the database");
+        assertThat(output).doesNotContain("Failed to write the latest states");
         assertThat(inDatabase()).hasSize(5);
     }
 

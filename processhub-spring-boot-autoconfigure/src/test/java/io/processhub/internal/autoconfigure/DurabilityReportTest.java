@@ -111,7 +111,7 @@ class DurabilityReportTest {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
             assertThat(rootOf(context)).isInstanceOf(HubStartException.class)
                 .hasMessageContainingAll(
-                        "Its maps 'processhub.default.registry' and 'processhub.default.states' are not both kept",
+                        "Its maps 'processhub.default.registry' and 'processhub.default.states' are not both backed",
                         "pass its configuration through io.processhub.hazelcast.HazelcastConfigs.store");
         });
     }
@@ -121,7 +121,7 @@ class DurabilityReportTest {
         this.jdbc.run((context) -> {
             FailureAnalysis report = report(context);
             assertThat(report.getDescription())
-                .isEqualTo("processhub.durability.store is jdbc, and there is no DataSource.");
+                .isEqualTo("processhub.durability.store is jdbc, but there is no DataSource.");
             assertThat(report.getAction()).contains("spring-boot-starter-jdbc", "spring.datasource.url",
                     "processhub.durability.store to none");
         });
@@ -168,9 +168,9 @@ class DurabilityReportTest {
             .withPropertyValues(PREFIX + "initialize-schema=" + initializing)
             .run((context) -> {
                 FailureAnalysis report = report(context);
-                assertThat(report.getDescription()).startsWith(
-                        "processhub.durability.store is jdbc, and the database does not let the user of the DataSource"
-                                + " read the tables PROCESSHUB_CHILD and PROCESSHUB_STATE: ");
+                assertThat(report.getDescription())
+                    .startsWith("processhub.durability.store is jdbc, but the DataSource's user is not allowed to"
+                            + " read the tables PROCESSHUB_CHILD and PROCESSHUB_STATE: ");
                 assertThat(report.getAction()).contains("select, insert, update and delete");
             });
     }
@@ -183,8 +183,8 @@ class DurabilityReportTest {
             .withPropertyValues(PREFIX + "initialize-schema=never")
             .run((context) -> assertThat(context).hasNotFailed());
         assertThat(output)
-            .contains("the database of processhub.durability does not answer: starts and stops are refused"
-                    + " until it does");
+            .contains("The database for processhub.durability is unreachable. Starts and stops are rejected"
+                    + " until it responds");
     }
 
     @ParameterizedTest

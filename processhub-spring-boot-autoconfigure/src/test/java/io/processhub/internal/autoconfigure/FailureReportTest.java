@@ -139,7 +139,7 @@ class FailureReportTest {
     void aHazelcastInstanceThatLacksWhatAHubNeedsIsToldWhat(CapturedOutput output) {
         fail(OwnInstance.class);
         assertThat(output).contains("APPLICATION FAILED TO START",
-                "The hub cannot use the application's Hazelcast instance as it is:", "hazelcast.shutdownhook.enabled",
+                "The hub cannot use the application's Hazelcast instance:", "hazelcast.shutdownhook.enabled",
                 "HigherEpochMergePolicy", "HazelcastConfigs.complete(config)", "@Bean(defaultCandidate = false)");
     }
 
@@ -147,9 +147,9 @@ class FailureReportTest {
     void timesThatDoNotFitTogetherAreNamedWithTheirValues(CapturedOutput output) {
         fail("processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=3s");
         assertThat(output).contains("APPLICATION FAILED TO START",
-                "Lease and failure detection do not fit together:" + System.lineSeparator() + "    - ",
+                "The lease and failure detection settings conflict:" + System.lineSeparator() + "    - ",
                 "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 3s",
-                "Set processhub.cluster.heartbeat-timeout to 6s or more", "on all members alike");
+                "Set processhub.cluster.heartbeat-timeout to 6s or more", "on all members");
     }
 
     @ParameterizedTest
@@ -157,7 +157,7 @@ class FailureReportTest {
     void anOlderHazelcastThanOursIsNamedWithThePropertyToSet(Class<?> source, CapturedOutput output) {
         fail(source);
         assertThat(output).contains("APPLICATION FAILED TO START", "Hazelcast 5.5 to 5.7",
-                "is on the class path, which lacks", "<hazelcast.version>5.7.0</hazelcast.version>");
+                "is on the class path, but it lacks", "<hazelcast.version>5.7.0</hazelcast.version>");
     }
 
     @Test

@@ -79,7 +79,7 @@ class JoiningTest {
         config("port=5710");
         assertThat(output).isEmpty();
         config("port=6701");
-        assertThat(output).contains("looked for on the ports 6701 to 6710 of 127.0.0.1 only");
+        assertThat(output).contains("only on ports 6701 to 6710 of 127.0.0.1");
     }
 
     private String whereOf(String... settings) {
@@ -125,7 +125,7 @@ class JoiningTest {
         assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
             .isThrownBy(() -> config("join.mode=kubernetes"))
             .satisfies((refusal) -> assertThat(refusal.getName()).isEqualTo("processhub.cluster.bind-address"))
-            .withMessageContaining("expected: an address that other pods reach");
+            .withMessageContaining("expected: an address that other pods can reach");
     }
 
     @Test

@@ -30,8 +30,8 @@ class LeaseCheckTest {
     @Test
     void aLeaseThatIsLongerThanHalfOfTheTimeoutIsNamedWithWhatWouldDo() {
         assertThat(conflicts(QUORUM, Duration.ofMillis(2600), 1, 5)).containsExactly(
-                "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 2s600ms: the"
-                        + " others could be told that a member is gone which still runs its children. Set"
+                "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 2s600ms: a"
+                        + " member could be removed while it still runs its children. Set"
                         + " processhub.cluster.heartbeat-timeout to 6s or more, or processhub.lease-duration to"
                         + " 2s500ms or less.");
     }
@@ -40,7 +40,7 @@ class LeaseCheckTest {
     void anIntervalThatIsHalfOfTheTimeoutIsNamedWithWhatWouldDo() {
         assertThat(conflicts(QUORUM, Duration.ofSeconds(1), 2, 4)).containsExactly(
                 "processhub.cluster.heartbeat-timeout is 4s, not more than twice processhub.cluster.heartbeat-interval,"
-                        + " 2s: one heartbeat that comes late would remove a member. Set"
+                        + " 2s: a single late heartbeat would remove a member. Set"
                         + " processhub.cluster.heartbeat-timeout to more than 4s, or"
                         + " processhub.cluster.heartbeat-interval to less than 2s.");
     }

@@ -36,14 +36,14 @@ class SeveralHubsFailureTest {
         fail(List.of(WantsTemplate.class), TWO_HUBS);
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "Parameter 0 of constructor in " + WantsTemplate.class.getName(),
-                "needs a ProcessHubTemplate, and this application has one for each of its hubs: games, prices.",
+                "needs a ProcessHubTemplate, but this application has one for each of its hubs: games, prices.",
                 "@Qualifier(\"games\") ProcessHubTemplate hub", "processhub.primary");
     }
 
     @Test
     void soAreTheHooks(CapturedOutput output) {
         fail(List.of(WantsHooks.class), TWO_HUBS);
-        assertThat(output).contains("needs a HookRegistry, and this application has one for each of its hubs");
+        assertThat(output).contains("needs a HookRegistry, but this application has one for each of its hubs");
     }
 
     @ParameterizedTest
@@ -54,9 +54,9 @@ class SeveralHubsFailureTest {
                     processhub.hubs.prices.restart.withn | 1s | There is no setting 'withn' here (expected: mode, max-restarts, within, escalate, backoff, crash-window) | did you mean 'within'?
                     processhub.hubs.prices.children[0].tpye | x | There is no setting 'tpye' here | did you mean 'type'?
                     processhub.hubs.prices.cluster.port | 5 | All hubs of an application share one Hazelcast member | processhub.cluster.port
-                    processhub.hubs.Prices2.lease-duration | 1s | Prices2 (expected: the name of a hub, of lower-case letters, digits and dashes | processhub.hubs.Prices2
+                    processhub.hubs.Prices2.lease-duration | 1s | Prices2 (expected: a hub name of lower-case letters, digits and dashes | processhub.hubs.Prices2
                     processhub.hubs.other | on | on (expected: settings of the hub, such as distribution.strategy) | processhub.hubs.other
-                    processhub.hubs.other.hub-id | games | games (expected: another id than that of hub 'games') | processhub.hubs.other.hub-id
+                    processhub.hubs.other.hub-id | games | games (expected: an ID that differs from that of hub 'games') | processhub.hubs.other.hub-id
                     processhub.primary | gamse | There is no hub 'gamse' here (expected: games, prices) | did you mean 'games'?
                     processhub.hubs.prices.restart.mode | always | there is no such value (expected: permanent, transient, temporary) | processhub.hubs.prices.restart.mode
                     processhub.hubs.games.restart.within | -1s | PT-1S (expected: more than 0 | 'processhub.hubs.games.restart.within'

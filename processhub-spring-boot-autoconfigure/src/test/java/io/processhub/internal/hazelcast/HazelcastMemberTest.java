@@ -206,7 +206,7 @@ class HazelcastMemberTest {
         HazelcastInstance foreign = HazelcastMember.start(foreignConfig());
         try {
             assertThat(HazelcastRequirements.missingFrom(foreign)).hasSize(5)
-                .anyMatch((sentence) -> sentence.contains("serialization is not registered"))
+                .anyMatch((sentence) -> sentence.contains("serialization factory is not registered"))
                 .anyMatch((sentence) -> sentence.contains("hazelcast.shutdownhook.enabled to false"))
                 .anyMatch((sentence) -> sentence.contains(HigherEpochMergePolicy.class.getName()))
                 .anyMatch((sentence) -> sentence.contains(NewerStateMergePolicy.class.getName()))

@@ -19,9 +19,8 @@ import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**
- * Hands messages to a hub on another node, in order. Answers whether the hub is there. An
- * operation of Hazelcast itself, since its executor service wakes one thread more on each
- * side: a task there and back takes twice as long.
+ * Delivers messages in order to a hub on another node. The response indicates whether
+ * that node runs the hub.
  */
 public final class Delivery extends Operation implements IdentifiedDataSerializable {
 
@@ -46,8 +45,8 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
     }
 
     /**
-     * Delivery to the hub of that name on any node.
-     * @param urgent whether it overtakes what else is on its way to that node
+     * Create a delivery to the hub with the given ID.
+     * @param urgent whether it may overtake other traffic to the target node
      */
     public Delivery(String hubId, boolean urgent, List<? extends Payload> sent) {
         this.hubId = hubId;
@@ -55,7 +54,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         this.sent = sent;
     }
 
-    /** Where a hub's listener is found in the user context of its Hazelcast instance. */
+    /** Return the key of a hub's listener in the Hazelcast instance's user context. */
     public static String address(String hubId) {
         return "processhub.hub." + hubId;
     }
@@ -79,7 +78,10 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         return this.heard;
     }
 
-    /** Not tried again: who comes to the address next is another node. */
+    /**
+     * Do not retry if the target has left, because the next member at its address is a
+     * different node.
+     */
     @Override
     public ExceptionAction onInvocationException(Throwable failure) {
         return (failure instanceof TargetNotMemberException) ? ExceptionAction.THROW_EXCEPTION
@@ -111,7 +113,9 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         content.messages().forEach(this::read);
     }
 
-    /** Messages may get lost, so one that only other versions know is left out. */
+    /**
+     * Skip a message that this version cannot read. The protocol tolerates lost messages.
+     */
     private void read(byte[] message) {
         try {
             this.received.add(Wire.value(Message.class, message));
@@ -119,7 +123,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         catch (RuntimeException ex) {
             String again = REPETITIONS.next(String.valueOf(ex.getMessage()), ex, System.nanoTime());
             if (again != null) {
-                log.warn("a message is left out that a member of another version has sent{}: {}", again,
+                log.warn("Ignoring an unreadable message from a member of another version{}: {}", again,
                         ex.getMessage());
             }
         }

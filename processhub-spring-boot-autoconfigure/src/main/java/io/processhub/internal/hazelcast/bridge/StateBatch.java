@@ -8,9 +8,8 @@ import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
- * Commands to the states of children whose entries are in one partition. Other than
- * Hazelcast's own operation on many entries, it is answered when the backups have
- * confirmed it.
+ * Executes state commands on entries in one partition. Unlike Hazelcast's own multi-entry
+ * operation, it responds only after the backups have acknowledged it.
  */
 public final class StateBatch extends MultipleEntryOperation {
 

@@ -23,9 +23,9 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
- * Tells a listener of the members of a Hazelcast instance, and of the instance's end.
- * Reads the whole list at each event, under a lock, so that what the listener hears last
- * is right even if events come late or not at all, as in a merge.
+ * Notifies a listener of membership changes and of the Hazelcast instance's shutdown.
+ * Each event triggers a read of the whole member list under a lock. The last notification
+ * is therefore correct even if events are late or missing, as they are during a merge.
  */
 final class ClusterWatch implements MembershipListener, LifecycleListener {
 
@@ -70,20 +70,23 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         Thread.ofPlatform().name("processhub-end-watch").daemon().start(this::watchForEnd);
     }
 
-    /** An instance that runs out of memory ends without telling its listeners. */
+    /**
+     * Poll the instance, because it does not notify its listeners if it shuts down after
+     * running out of memory.
+     */
     private void watchForEnd() {
         try {
             while (!this.over && this.hazelcast.getLifecycleService().isRunning()) {
                 TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN_LOOKS);
             }
-            tellEnd("Hazelcast has ended by itself, as it does when memory runs out");
+            tellEnd("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Nothing is told after this. Does nothing to an instance that has ended. */
+    /** Stop all notifications. Safe to call after the instance has shut down. */
     void close() {
         synchronized (this) {
             this.over = true;
@@ -93,7 +96,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             this.hazelcast.getCluster().removeMembershipListener(this.membershipId);
         }
         catch (HazelcastInstanceNotActiveException ex) {
-            // its listeners went with it
+            // The instance has already dropped its listeners.
         }
     }
 
@@ -111,7 +114,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     public void stateChanged(LifecycleEvent event) {
         switch (event.getState()) {
             case MERGED -> tellNodesAfterMerge();
-            case MERGE_FAILED -> tellEnd("Hazelcast could not merge with the rest of the cluster after a split");
+            case MERGE_FAILED ->
+                tellEnd("Hazelcast could not merge with the rest of the cluster after a network partition");
             case SHUTTING_DOWN, SHUTDOWN -> tellEnd("Hazelcast has shut down");
             default -> {
             }
@@ -140,23 +144,23 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     }
 
     /**
-     * Hazelcast lets members join whose versions differ in the last number, and we use
-     * classes that it may change.
+     * Warn about mixed versions. Hazelcast admits members with a different patch version,
+     * but ProcessHub uses non-public classes that a patch may change.
      */
     private void compareVersions(Collection<Member> members) {
         SortedSet<String> versions = members.stream()
             .map((member) -> member.getVersion().toString())
             .collect(Collectors.toCollection(TreeSet::new));
         if (versions.size() > 1 && !versions.equals(this.lastVersions)) {
-            log.warn("members run different versions of Hazelcast, {}: make them the same soon, this is meant for the"
-                    + " time of an upgrade only", versions);
+            log.warn("Members run different versions of Hazelcast: {}. This is supported only during an upgrade, so"
+                    + " move all members to the same version.", versions);
         }
         this.lastVersions = versions;
     }
 
     /**
-     * Tells them again even if they are known since the merge began: only now the maps of
-     * both sides are one.
+     * Notify the listener even if the member list has not changed, because the maps of
+     * both sides have only now been merged.
      */
     private synchronized void tellNodesAfterMerge() {
         this.lastNodes = List.of();
@@ -170,7 +174,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         }
     }
 
-    /** What a member says when it joins; 0 if it is so early that it says nothing. */
+    /** Return a member's protocol version, or 0 if its release does not announce one. */
     private static int protocol(Member member) {
         String number = member.getAttribute(HazelcastCluster.PROTOCOL);
         return (number != null && number.matches("[0-9]{1,9}")) ? Integer.parseInt(number) : 0;

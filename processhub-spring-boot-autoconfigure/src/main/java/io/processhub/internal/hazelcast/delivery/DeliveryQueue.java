@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Parcels for one node, delivered in their order. One delivery is on its way at a time,
- * since Hazelcast runs two of them in any order; what comes meanwhile goes together with
- * the next one. A delivery that nobody confirms is waited for only so long: its
- * connection broke, and Hazelcast would tell a quarter of a minute later. If it arrives
- * after all, it arrives late. Safe for many threads; never blocks.
+ * Delivers messages to one node in order. Only one delivery is in flight at a time,
+ * because Hazelcast may reorder concurrent operations. Messages that arrive meanwhile
+ * form the next delivery.
+ * <p>
+ * An unacknowledged delivery delays the next one only for a limited time, because
+ * Hazelcast would take about 15 s to report a broken connection. If that delivery arrives
+ * after all, it arrives out of order. This class is thread-safe and never blocks.
  */
 final class DeliveryQueue {
 
@@ -27,7 +29,7 @@ final class DeliveryQueue {
 
     private static final int MOST_IN_ONE = 1_000;
 
-    /** So that nothing on the same connection waits long for a delivery to pass. */
+    /** Limits how long one delivery occupies the connection. */
     private static final int ENOUGH_BYTES = 256 * 1024;
 
     private final String node;
@@ -41,9 +43,10 @@ final class DeliveryQueue {
     private boolean busy;
 
     /**
-     * Queue that is empty.
-     * @param patience how long one delivery holds up the next if it is not confirmed
-     * @param delivery begins a delivery; completes when it has arrived, or failed
+     * Create an empty queue.
+     * @param patience how long an unacknowledged delivery delays the next one
+     * @param delivery starts a delivery; the result completes when it has arrived or
+     * failed
      */
     DeliveryQueue(String node, Duration patience, Function<List<Parcel>, CompletableFuture<?>> delivery) {
         this.node = node;
@@ -57,7 +60,7 @@ final class DeliveryQueue {
         }
         synchronized (this.waiting) {
             if (this.waiting.size() >= MOST_WAITING) {
-                log.debug("{} messages to node {} dropped: {} wait already", parcels.size(), this.node,
+                log.debug("Dropped {} messages to node {}: {} are already queued.", parcels.size(), this.node,
                         this.waiting.size());
                 return;
             }
@@ -70,7 +73,7 @@ final class DeliveryQueue {
         deliver();
     }
 
-    /** Whether nothing waits, and nothing is on its way. */
+    /** Return whether no message is queued or in flight. */
     boolean isIdle() {
         synchronized (this.waiting) {
             return !this.busy;
@@ -84,14 +87,14 @@ final class DeliveryQueue {
             this.timer.watch(begun);
             begun.whenComplete((delivered, failure) -> {
                 if (failure != null) {
-                    log.debug("{} messages to node {} not confirmed", parcels.size(), this.node, failure);
+                    log.debug("{} messages to node {} were not acknowledged.", parcels.size(), this.node, failure);
                 }
                 deliver();
             });
         }
     }
 
-    /** Whatever is wrong with a delivery must not hold up the next one. */
+    /** A failed delivery must not block the next one. */
     private CompletableFuture<?> begin(List<Parcel> parcels) {
         try {
             return this.delivery.apply(parcels);
@@ -114,7 +117,7 @@ final class DeliveryQueue {
                 parcels.add(parcel);
             }
             catch (RuntimeException | Error ex) {
-                log.error("a message to node {} cannot be sent, the next ones can: {}", this.node,
+                log.error("Failed to serialize a message to node {}; skipping it: {}", this.node,
                         parcel.message().getClass().getSimpleName(), ex);
             }
         }

@@ -8,27 +8,28 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * Ways for messages to one node. Votes have one of their own, so that no lease runs out
- * because its renewal waits behind rows. Each way keeps its own order.
+ * The two message queues for one node, each of which preserves order. Voting messages
+ * have their own queue, so that a lease cannot expire while its renewal waits behind
+ * registry updates.
  *
- * @param votes for what leases and grants rest on
- * @param others for everything else
+ * @param votes the queue for messages about leases and grants
+ * @param others the queue for all other messages
  */
 record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
 
-    /** Less than a lease: what comes later would be of no use. */
+    /** Shorter than a lease, because a later vote would be useless. */
     private static final Duration PATIENCE_WITH_VOTES = Duration.ofMillis(250);
 
-    /** More than the pauses of a busy JVM. */
+    /** Longer than the typical pauses of a busy JVM. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** How parcels get to a node. */
+    /** Transports parcels to a node. */
     interface Carrier {
 
         /**
-         * Begins a delivery.
-         * @param urgent whether it overtakes what else is on its way to the node
-         * @return completes when it has arrived, or failed
+         * Start a delivery.
+         * @param urgent whether it may overtake other traffic to the node
+         * @return a future that completes when the delivery has arrived or failed
          */
         CompletableFuture<?> deliver(String node, boolean urgent, List<Parcel> parcels);
 

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Gives up deliveries that take too long, of which one is on its way at a time. One alarm
- * serves all that begin until it rings: {@link CompletableFuture#orTimeout} would wake a
- * thread twice for each of them. Safe for many threads.
+ * Times out the deliveries of one queue, which has one delivery in flight at a time. One
+ * scheduled task covers all deliveries that start before it runs, whereas
+ * {@link CompletableFuture#orTimeout} would wake a thread twice per delivery. This class
+ * is thread-safe.
  */
 final class DeliveryTimer {
 
@@ -24,7 +25,10 @@ final class DeliveryTimer {
         this.patience = patience.toNanos();
     }
 
-    /** Fails a delivery unless it ends in time. The one before it has ended. */
+    /**
+     * Fail a delivery unless it completes in time. The previous delivery must have
+     * completed.
+     */
     synchronized void watch(CompletableFuture<?> delivery) {
         this.latest = delivery;
         this.deadline = System.nanoTime() + this.patience;
@@ -52,7 +56,7 @@ final class DeliveryTimer {
             }
             overdue = this.latest;
         }
-        // without the lock, since this begins the next delivery
+        // Complete it outside the lock, because that starts the next delivery.
         overdue.completeExceptionally(new TimeoutException());
     }
 

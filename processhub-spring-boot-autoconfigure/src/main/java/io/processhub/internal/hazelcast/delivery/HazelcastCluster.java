@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Cluster of the members of a Hazelcast instance; a node's id is its member UUID, a new
- * one after each merge. One for each hub of an instance. May be used from any thread. The
- * listener is called by threads of Hazelcast, and by the sender for messages to this
- * node. Does not shut the instance down.
+ * A {@link Cluster} of Hazelcast members. Each hub has its own instance. A node's ID is
+ * its member UUID, which changes after each merge.
+ * <p>
+ * This class is thread-safe. The listener is called on Hazelcast's threads, or on the
+ * sender's thread for a message to the local node. Closing it does not shut down
+ * Hazelcast.
  */
 public final class HazelcastCluster implements Cluster {
 
-    /** Attribute by which nodes tell each other the number of their protocol. */
+    /** The member attribute that announces a node's protocol version. */
     static final String PROTOCOL = "processhub.protocol";
 
     private static final String PEERS = "processhub.peers";
@@ -46,22 +48,22 @@ public final class HazelcastCluster implements Cluster {
     private volatile @Nullable ClusterWatch watch;
 
     /**
-     * Cluster of a hub.
-     * @throws IllegalArgumentException if the instance is not a member but a client
+     * Create the cluster for a hub.
+     * @throws IllegalArgumentException if the instance is a client
      */
     public HazelcastCluster(HazelcastInstance hazelcast, String hubId) {
         if (!MemberNode.isMember(hazelcast)) {
             throw new IllegalArgumentException(
                     "Hazelcast instance '" + hazelcast.getName() + "': " + hazelcast.getClass().getName()
-                            + " (expected: a member, as Hazelcast.newHazelcastInstance makes it)");
+                            + " (expected: a member created by Hazelcast.newHazelcastInstance)");
         }
         this.hazelcast = hazelcast;
         this.hubId = hubId;
     }
 
     /**
-     * Has a node tell the others the number of its protocol when it joins, also if it
-     * runs no hub: it has a part of the maps.
+     * Make a node announce its protocol version when it joins. This applies even to a
+     * node without a hub, because it stores a share of the maps.
      */
     public static void tellProtocol(Config config) {
         config.getMemberAttributeConfig().setAttribute(PROTOCOL, String.valueOf(Message.PROTOCOL));
@@ -73,15 +75,15 @@ public final class HazelcastCluster implements Cluster {
     }
 
     /**
-     * Begins to listen.
-     * @throws IllegalStateException if a hub of this id listens already on this Hazelcast
-     * instance
+     * Start listening.
+     * @throws IllegalStateException if a hub with the same ID already listens on this
+     * Hazelcast instance
      */
     @Override
     public void open(Listener listener) {
         if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
             throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"
-                    + this.hazelcast.getName() + "' (expected: another id for each hub of an instance)");
+                    + this.hazelcast.getName() + "' (expected: a unique ID for each hub on an instance)");
         }
         ClusterWatch opened = new ClusterWatch(this.hazelcast, listener, this.queues.keySet()::retainAll);
         this.watch = opened;
@@ -98,7 +100,7 @@ public final class HazelcastCluster implements Cluster {
                 this.hazelcast.getUserContext().remove(Delivery.address(this.hubId));
             }
             catch (HazelcastInstanceNotActiveException ex) {
-                log.debug("nothing to close, the instance has ended", ex);
+                log.debug("Nothing to close: the Hazelcast instance has shut down.", ex);
             }
         }
     }
@@ -106,7 +108,7 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public String address() {
         InetSocketAddress address = this.hazelcast.getCluster().getLocalMember().getSocketAddress();
-        // without the interface, which is a name of this machine
+        // Remove the IPv6 zone ID, which is meaningful only on this machine.
         String host = address.getAddress().getHostAddress().replaceFirst("%.*", "");
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
@@ -147,7 +149,7 @@ public final class HazelcastCluster implements Cluster {
         try {
             Member member = member(node);
             if (member == null) {
-                log.debug("{} messages to node {} dropped: not in the cluster", parcels.size(), node);
+                log.debug("Dropped {} messages to node {}: it is not in the cluster.", parcels.size(), node);
                 undelivered(parcels);
             }
             else if (member.localMember()) {
@@ -158,7 +160,7 @@ public final class HazelcastCluster implements Cluster {
             }
         }
         catch (RuntimeException ex) {
-            log.debug("{} messages to node {} dropped", parcels.size(), node, ex);
+            log.debug("Dropped {} messages to node {}.", parcels.size(), node, ex);
         }
     }
 
@@ -166,7 +168,7 @@ public final class HazelcastCluster implements Cluster {
     public void remove(String node) {
         Member member = member(node);
         if (member != null) {
-            MemberNode.of(this.hazelcast).suspect(member, "too few of the others hear it");
+            MemberNode.of(this.hazelcast).suspect(member, "too few members can reach it");
         }
     }
 
@@ -202,7 +204,8 @@ public final class HazelcastCluster implements Cluster {
                 undelivered(parcels);
             }
         });
-        // senders are told even if the queue has ceased to wait for the answer
+        // The queue may time out the copy. Senders must still be notified of a late
+        // response.
         return answer.copy();
     }
 
@@ -210,7 +213,7 @@ public final class HazelcastCluster implements Cluster {
         try {
             Member member = member(node);
             if (member == null) {
-                throw new IllegalStateException("not in the cluster");
+                throw new IllegalStateException("Node " + node + " is not in the cluster");
             }
             MemberNode.of(this.hazelcast).send(delivery, member, (heard, failure) -> complete(answer, heard, failure));
         }

@@ -5,7 +5,10 @@ import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way, which becomes bytes once, however many nodes it goes to. */
+/**
+ * An outgoing message, which is serialized only once regardless of the number of
+ * recipients.
+ */
 final class Parcel implements Delivery.Payload {
 
     private final Message message;

@@ -7,14 +7,17 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.runtime.Cluster.Listener;
 
-/** Tells a listener while partitions go to nodes that have come. */
+/** Notifies a listener while Hazelcast migrates partitions to nodes that have joined. */
 final class PartitionWatch {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
-    /** The first may come before the master has decided what goes where. */
+    /**
+     * Two checks are needed, because the first may run before the master has planned the
+     * migrations.
+     */
     private static final int CALM_LOOKS = 2;
 
     private final HazelcastInstance hazelcast;
@@ -28,7 +31,7 @@ final class PartitionWatch {
         this.listener = listener;
     }
 
-    /** Nodes have come; does not wait. */
+    /** Report repartitioning, and watch for its end in the background. */
     void nodesCame() {
         long number = this.latest.incrementAndGet();
         this.listener.repartitioning(true);
@@ -48,7 +51,7 @@ final class PartitionWatch {
             }
         }
         catch (HazelcastInstanceNotActiveException ex) {
-            // nothing moves any more
+            // No partitions migrate after shutdown.
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

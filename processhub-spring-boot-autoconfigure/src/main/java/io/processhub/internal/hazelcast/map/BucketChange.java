@@ -10,7 +10,9 @@ import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.StoredRow;
 import org.jspecify.annotations.Nullable;
 
-/** What a durable store has to be told of when one bucket takes the place of another. */
+/**
+ * The writes and deletions that a durable store needs when one bucket replaces another.
+ */
 final class BucketChange {
 
     static final BucketChange NONE = new BucketChange();
@@ -19,7 +21,7 @@ final class BucketChange {
 
     private final List<ChildRecord> forgotten = new ArrayList<>(0);
 
-    /** The difference between two buckets of which one does not know the other. */
+    /** Compute the difference between two buckets, when it was not recorded. */
     static BucketChange between(RegistryBucket before, RegistryBucket after) {
         Map<ChildKey, ChildRecord> old = new HashMap<>();
         before.rows().forEach((row) -> old.put(row.key(), row));
@@ -29,7 +31,7 @@ final class BucketChange {
         return change;
     }
 
-    /** Takes note of a row that takes the place of another, or of none. */
+    /** Record a change. {@code null} means that the record does not exist. */
     void add(@Nullable ChildRecord before, @Nullable ChildRecord after) {
         if (after == null) {
             if (before != null) {
@@ -49,7 +51,7 @@ final class BucketChange {
         return this.written;
     }
 
-    /** Rows that went, as they were. */
+    /** Return the deleted records, with their last values. */
     List<ChildRecord> forgotten() {
         return this.forgotten;
     }

@@ -20,8 +20,9 @@ import io.processhub.internal.runtime.RefusedRowsException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that come in parts, on any threads. Complete with the last part, or failed with
- * the first failure or late. What the durable store refuses is told with the last part.
+ * Collects the responses of several buckets, which may arrive on any thread. Completes
+ * with the last response, or fails on the first failure or on timeout. Rejections by the
+ * durable store are reported together after the last response.
  */
 final class GatheredRows extends CompletableFuture<List<@Nullable ChildRecord>> {
 
@@ -33,7 +34,9 @@ final class GatheredRows extends CompletableFuture<List<@Nullable ChildRecord>> 
 
     private final Duration timeLimit;
 
-    /** Why the durable store refused commands, by their positions. */
+    /**
+     * The durable store's reason for each rejected command, by the command's position.
+     */
     private final Map<Integer, String> refusals = new ConcurrentHashMap<>();
 
     GatheredRows(List<ChildKey> keys, int parts, Duration timeLimit) {
@@ -49,7 +52,7 @@ final class GatheredRows extends CompletableFuture<List<@Nullable ChildRecord>> 
         }
     }
 
-    /** Takes the rows that belong to these positions. */
+    /** Accept the response for the commands at the given positions. */
     void gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
         StoreRefusal refusal = refusal(failure);
         if (part != null) {
@@ -62,7 +65,8 @@ final class GatheredRows extends CompletableFuture<List<@Nullable ChildRecord>> 
             positions.forEach((position) -> this.refusals.put(position, reason));
         }
         else {
-            completeExceptionally((failure != null) ? failure : new IllegalStateException("no answer"));
+            completeExceptionally(
+                    (failure != null) ? failure : new IllegalStateException("The registry map returned no response"));
             return;
         }
         if (this.missingParts.decrementAndGet() == 0) {
@@ -90,13 +94,13 @@ final class GatheredRows extends CompletableFuture<List<@Nullable ChildRecord>> 
         completeExceptionally(new RefusedRowsException(some, reasons));
     }
 
-    /** Gives the text that the JDK's own time limit does not have. */
+    /** Add a message to the JDK's timeout exception, which has none. */
     @Override
     public boolean completeExceptionally(Throwable failure) {
         boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
-        return super.completeExceptionally(
-                late ? new TimeoutException("registry map: no answer within " + this.timeLimit.toMillis() + " ms")
-                        : failure);
+        return super.completeExceptionally(late
+                ? new TimeoutException("The registry map did not respond within " + this.timeLimit.toMillis() + " ms")
+                : failure);
     }
 
 }

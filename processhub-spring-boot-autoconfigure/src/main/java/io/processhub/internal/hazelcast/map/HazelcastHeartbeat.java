@@ -7,20 +7,21 @@ import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperties;
 
 /**
- * How Hazelcast finds out that a member is gone which did not close its connections.
+ * The heartbeat settings with which Hazelcast detects a failed member whose connections
+ * remain open.
  *
- * @param interval time between two signs of life
- * @param timeout silence after which a member is removed
+ * @param interval the time between heartbeats
+ * @param timeout the time without a heartbeat after which a member is removed
  */
 public record HazelcastHeartbeat(Duration interval, Duration timeout) {
 
-    /** Property of Hazelcast for the interval. */
+    /** The name of Hazelcast's interval property. */
     public static final String INTERVAL = ClusterProperty.HEARTBEAT_INTERVAL_SECONDS.getName();
 
-    /** Property of Hazelcast for the timeout. */
+    /** The name of Hazelcast's timeout property. */
     public static final String TIMEOUT = ClusterProperty.MAX_NO_HEARTBEAT_SECONDS.getName();
 
-    /** Heartbeat of the members that are made of a configuration, and of this JVM. */
+    /** Read the settings from a configuration and from the system properties. */
     public static HazelcastHeartbeat of(Config config) {
         HazelcastProperties properties = new HazelcastProperties(config);
         return new HazelcastHeartbeat(

@@ -21,16 +21,18 @@ import io.processhub.internal.runtime.RegistryMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registry map on a Hazelcast map of {@link RegistryBucket}s. A row that was answered is
- * on as many members as the map has backups, unless a backup did not confirm in
- * Hazelcast's backup timeout: 0.1 s in members that the hub starts. A map that refuses
- * writes because too few members are together is asked again for a while: its judgement
- * is renewed at each heartbeat only. May be used from any thread; stages are completed on
- * threads of Hazelcast, so what follows them must be short and must not block.
+ * A {@link RegistryMap} that is backed by a Hazelcast map of {@link RegistryBucket}s. An
+ * acknowledged write has reached all backups, unless a backup missed Hazelcast's backup
+ * timeout (0.1 s on members that ProcessHub starts). Writes that split-brain protection
+ * rejects are retried briefly, because the protection is evaluated only once per
+ * heartbeat.
+ * <p>
+ * This class is thread-safe. Stages may complete on Hazelcast's threads, so dependent
+ * actions must be short and must not block.
  */
 public final class HazelcastRegistryMap implements RegistryMap {
 
-    /** How long an answer is awaited unless said otherwise. */
+    /** The default timeout for a response. */
     public static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(8);
 
     private final HazelcastInstance hazelcast;
@@ -49,7 +51,7 @@ public final class HazelcastRegistryMap implements RegistryMap {
         this.timeLimit = timeLimit;
     }
 
-    /** Name of the map that holds the registry of a hub. */
+    /** Return the name of the map that holds a hub's registry. */
     public static String name(String hubId) {
         return "processhub." + hubId + ".registry";
     }

@@ -21,17 +21,15 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States of children in a Hazelcast map, one entry for each. What was answered is on as
- * many members as the map has backups, unless a backup did not confirm in time, as with
- * {@link HazelcastRegistryMap}. Many children that move at the same time share
- * operations. A map that refuses writes because too few members are together is asked
- * again for a while, as the registry map is.
+ * A {@link StateStore} that is backed by a Hazelcast map with one entry per child.
+ * Commands for children that move at the same time are batched. Backups, and retries
+ * after a rejection by split-brain protection, work as in {@link HazelcastRegistryMap}.
  */
 public final class HazelcastStateStore implements StateStore {
 
     /**
-     * An answer that is lost with its connection is missed by Hazelcast much later than
-     * children can wait.
+     * How long a batch without a response delays the next one. Hazelcast takes far too
+     * long to notice a response that was lost with its connection.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -42,8 +40,8 @@ public final class HazelcastStateStore implements StateStore {
     private final Duration timeLimit;
 
     /**
-     * By bucket: its children are in one partition, unless someone has configured
-     * Hazelcast otherwise.
+     * One queue per bucket. A bucket's children are in one partition, unless the
+     * application has customized partitioning.
      */
     private final Map<Integer, StateQueue> queues = new ConcurrentHashMap<>();
 
@@ -57,7 +55,7 @@ public final class HazelcastStateStore implements StateStore {
         this.timeLimit = timeLimit;
     }
 
-    /** Name of the map that holds the states of the children of a hub. */
+    /** Return the name of the map that holds the states of a hub's children. */
     public static String name(String hubId) {
         return "processhub." + hubId + ".states";
     }
@@ -99,12 +97,11 @@ public final class HazelcastStateStore implements StateStore {
         return this.queues.computeIfAbsent(RegistryBucket.of(child), (bucket) -> new StateQueue(PATIENCE, this::apply));
     }
 
-    /** What goes together has one time limit. */
+    /** Execute a batch, with one timeout for all its commands. */
     private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands) {
         Answer<Map<ChildKey, StoredState>> answer = new Answer<>(this.timeLimit);
-        // Hazelcast keeps buffers of 8 KB for each thread that writes, as long as it
-        // lives:
-        // not for each child
+        // Hazelcast keeps 8 KB buffers for each thread that serializes, until the thread
+        // ends. Use a short-lived thread instead of the child's.
         Thread.startVirtualThread(
                 () -> this.map.apply(commands).whenComplete((states, failure) -> pass(states, failure, answer)));
         return answer;
@@ -119,7 +116,7 @@ public final class HazelcastStateStore implements StateStore {
         }
     }
 
-    /** Gives the text that the JDK's own time limit does not have. */
+    /** Adds a message to the JDK's timeout exception, which has none. */
     private static final class Answer<T> extends CompletableFuture<T> {
 
         private final Duration timeLimit;
@@ -132,9 +129,9 @@ public final class HazelcastStateStore implements StateStore {
         @Override
         public boolean completeExceptionally(Throwable failure) {
             boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
-            return super.completeExceptionally(
-                    late ? new TimeoutException("map of states: no answer within " + this.timeLimit.toMillis() + " ms")
-                            : failure);
+            return super.completeExceptionally(late
+                    ? new TimeoutException("The state map did not respond within " + this.timeLimit.toMillis() + " ms")
+                    : failure);
         }
 
     }

@@ -15,8 +15,9 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a bucket of the registry unless its rows are known: null if they have the same
- * digest, and none of them is a tombstone, which may have served its time.
+ * Reads a registry bucket only if the caller needs it. Returns {@code null} if the bucket
+ * has the digest that the caller knows and contains no tombstones, which might have
+ * expired.
  */
 public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket>,
         ReadOnly, IdentifiedDataSerializable {
@@ -31,8 +32,9 @@ public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBu
     }
 
     /**
-     * Compares with rows.
-     * @param known their {@link RegistryView#digest(Iterable) digest}
+     * Create a processor.
+     * @param known the {@link RegistryView#digest(Iterable) digest} of the caller's
+     * records
      */
     public ReadIfDifferent(long known) {
         this.known = known;

@@ -15,9 +15,10 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that split-brain protection refuses have not been carried out, and may be tried
- * again: Hazelcast judges at each heartbeat only, so that it refuses for a moment after
- * enough members have come together. Whoever is refused for longer sees too few.
+ * Retries writes that split-brain protection rejects. A rejected write has not been
+ * applied, so a retry is safe. Hazelcast evaluates the protection only once per
+ * heartbeat, and so continues to reject writes briefly after enough members have joined.
+ * A rejection that lasts longer means that there are too few members.
  */
 final class RefusedWrites {
 
@@ -30,25 +31,25 @@ final class RefusedWrites {
 
     private final Supplier<Duration> longest;
 
-    /** Goes on for some time; only asked for how long if something is refused. */
+    /** The supplier of the retry period is called only after a rejection. */
     RefusedWrites(Supplier<Duration> longest) {
         this.longest = longest;
     }
 
-    /** Goes on for a little longer than a heartbeat. */
+    /** Create an instance that retries for slightly longer than one heartbeat. */
     static RefusedWrites of(HazelcastInstance hazelcast) {
         return new RefusedWrites(() -> HazelcastHeartbeat.of(hazelcast.getConfig()).interval().plus(MARGIN));
     }
 
     /**
-     * Writes until it is not refused, or nobody waits any more.
-     * @param waiting who waits for it
+     * Write, and retry while the write is rejected.
+     * @param waiting the caller's future; retries stop when it is done
      * @param result called once, on any thread
      */
     <T> void tryAgain(Future<?> waiting, Supplier<CompletionStage<T>> write,
             BiConsumer<@Nullable T, @Nullable Throwable> result) {
-        // without an executor Hazelcast would start a thread for each answer on small
-        // machines
+        // Without an executor, Hazelcast would start a thread for each response on
+        // machines with few processors.
         write.get().whenCompleteAsync((answer, failure) -> {
             if (isRefusal(failure) && !waiting.isDone() && isInTime()) {
                 SOON.execute(() -> tryAgainOrFail(waiting, write, result));

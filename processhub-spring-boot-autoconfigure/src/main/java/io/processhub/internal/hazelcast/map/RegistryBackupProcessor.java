@@ -16,8 +16,8 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes changed rows into a bucket: what {@link RegistryEntryProcessor} decided, as its
- * backups carry it out.
+ * Applies the changes that {@link RegistryEntryProcessor} computed to a bucket or to its
+ * backups.
  */
 public final class RegistryBackupProcessor
         implements EntryProcessor<Integer, RegistryBucket, Object>, IdentifiedDataSerializable {

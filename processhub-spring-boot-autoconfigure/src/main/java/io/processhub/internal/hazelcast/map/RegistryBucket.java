@@ -19,15 +19,15 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value of the registry map: the rows of all children whose keys fall into one of
- * {@value #COUNT} buckets. Rows share a bucket because Hazelcast awaits the backups of an
- * operation only if it works on a single entry: what changes many entries at once is
- * acknowledged before it is safe. Never changed once it is in the map, so any thread may
- * read it.
+ * A value of the registry map: the records of all children whose keys fall into one of
+ * {@value #COUNT} buckets. Records share an entry because Hazelcast waits for backups
+ * only in single-entry operations. A multi-entry operation is acknowledged before its
+ * backups exist. A bucket is never modified once it is in the map, so any thread may read
+ * it.
  */
 public final class RegistryBucket implements IdentifiedDataSerializable {
 
-    /** How many buckets a registry has; part of the wire format. */
+    /** The number of buckets. This is part of the wire format. */
     static final int COUNT = 128;
 
     private record Content(List<ChildRecord> rows) {
@@ -38,15 +38,14 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     /** Sorted by key. */
     private ChildRecord[] rows = NONE;
 
-    /** By what this bucket differs from the one it was made of; null if nobody knows. */
     private @Nullable BucketChange change;
 
-    /** Number of the bucket into which a key falls. */
+    /** Return the number of the bucket for a key. */
     static int of(ChildKey key) {
         return RegistryView.bucket(key) * COUNT / RegistryView.BUCKETS;
     }
 
-    /** A bucket of these rows, as the store has them. */
+    /** Create a bucket from records that were loaded from the durable store. */
     static RegistryBucket stored(List<ChildRecord> rows) {
         RegistryBucket bucket = new RegistryBucket();
         bucket.rows = rows.stream().sorted(Comparator.comparing(ChildRecord::key)).toArray(ChildRecord[]::new);
@@ -55,27 +54,27 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * What the store has to be told of before this bucket may take the place of the one
-     * it was made of; null if nobody knows, as after a journey.
+     * Return the difference from the bucket that this one was derived from, which must be
+     * persisted before this one replaces it. Returns {@code null} if the difference is
+     * unknown, for example after deserialization.
      */
     @Nullable BucketChange change() {
         return this.change;
     }
 
-    /** All rows, sorted by key. */
+    /** Return all records, sorted by key. */
     List<ChildRecord> rows() {
         return List.of(this.rows);
     }
 
-    /** The row of a child, null if it has none here. */
     @Nullable ChildRecord row(ChildKey key) {
         int place = place(key, 0);
         return (place < 0) ? null : this.rows[place];
     }
 
     /**
-     * Where a child's row is, from {@code first} on; if there is none, minus one minus
-     * where it would be.
+     * Search from index {@code first}, with the return value of
+     * {@link Arrays#binarySearch(Object[], Object)}.
      */
     private int place(ChildKey key, int first) {
         int low = first;
@@ -93,9 +92,9 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * A bucket in which these rows stand in place of their older ones; null takes a row
-     * away. Rows in between are copied in one piece: most changes are few, to a bucket of
-     * many.
+     * Return a copy with the given changes, in which {@code null} removes a record.
+     * Unchanged ranges are copied in bulk, because a typical change affects few of many
+     * records.
      */
     RegistryBucket with(SortedMap<ChildKey, @Nullable ChildRecord> changes) {
         BucketChange difference = new BucketChange();
@@ -121,8 +120,8 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * A bucket with the rows of both; of two rows of one child the newer one, with the
-     * spec that was changed last.
+     * Return a bucket with the records of both. If both have a record for a child, use
+     * the newer record with the most recently changed spec.
      */
     public RegistryBucket mergedWith(RegistryBucket other) {
         SortedMap<ChildKey, @Nullable ChildRecord> newer = new TreeMap<>();

@@ -19,8 +19,8 @@ import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies commands to the rows of one bucket, in one step. Backups get the rows that
- * changed and not the commands, so that they cannot come to another result.
+ * Applies commands atomically to the records of one bucket. Backups receive the changed
+ * records instead of the commands, so they cannot diverge.
  */
 public final class RegistryEntryProcessor
         implements EntryProcessor<Integer, RegistryBucket, RowList>, IdentifiedDataSerializable {
@@ -60,7 +60,7 @@ public final class RegistryEntryProcessor
         return new RowList(rows);
     }
 
-    /** Null if nothing changed: then there is nothing to back up. */
+    /** Return {@code null} if nothing changed, because no backup is needed. */
     @Override
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<Integer, RegistryBucket, RowList> getBackupProcessor() {

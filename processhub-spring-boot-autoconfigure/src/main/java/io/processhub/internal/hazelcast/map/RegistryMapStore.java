@@ -12,12 +12,11 @@ import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Hazelcast calls to keep a registry map in a durable store. A bucket is written
- * before a change of it is made: what is answered is stored, what the store refuses has
- * not happened. Only rows whose change matters are written, so that an owner that takes
- * over children does not need the store. Each bucket is read once by its owner, and once
- * by each backup, when somebody first asks for it; never all at once by everybody. Called
- * on threads of Hazelcast, which it blocks as long as the store does.
+ * A write-through map store for the registry. A change is persisted before it is applied,
+ * so an acknowledged change is durable and a rejected change has no effect. Only changes
+ * that matter after a restart are written, so a takeover does not depend on the database.
+ * The owner and each backup load a bucket once, on first access, which avoids a bulk load
+ * by all members. Runs on Hazelcast's threads, and blocks them while the store blocks.
  */
 public final class RegistryMapStore implements MapStore<Integer, RegistryBucket> {
 
@@ -44,7 +43,7 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
         return loaded;
     }
 
-    /** None: buckets come when they are asked for. */
+    /** Return {@code null}, because buckets are loaded on demand. */
     @Override
     public @Nullable Iterable<Integer> loadAllKeys() {
         return null;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Comparison of the buckets that live on some nodes with a view. Used once, by one
- * thread, which it may block.
+ * Compares the buckets that certain nodes own with a member's view. An instance is used
+ * once, by one thread, and may block.
  */
 final class RegistryScan {
 
@@ -59,7 +59,7 @@ final class RegistryScan {
         return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired);
     }
 
-    /** A bucket that the durable store does not give out is looked at another time. */
+    /** Compare one bucket. If it cannot be loaded, a later scan retries it. */
     private void look(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
         try {
             RegistryBucket different = different(map, number, viewed);
@@ -68,18 +68,18 @@ final class RegistryScan {
             }
         }
         catch (StoreRefusal ex) {
-            log.debug("bucket {} of the registry: {}", number, ex.getMessage());
+            log.debug("Failed to load registry bucket {}: {}", number, ex.getMessage());
         }
     }
 
-    /** Mostly nothing differs, and then no rows have to travel. */
+    /** Fetch a bucket only if it differs, which is rare. */
     private static @Nullable RegistryBucket different(IMap<Integer, RegistryBucket> map, int number,
             List<ChildRecord> viewed) {
         try {
             return map.executeOnKey(number, new ReadIfDifferent(RegistryView.digest(viewed)));
         }
         catch (SplitBrainProtectionException ex) {
-            // which allows nothing but plain reads
+            // Without quorum, only plain reads are allowed.
             RegistryBucket bucket = map.get(number);
             return (bucket == null) ? new RegistryBucket() : bucket;
         }
@@ -96,8 +96,8 @@ final class RegistryScan {
     }
 
     /**
-     * A tombstone that the view has not seen while it knows the child is news, however
-     * old; only then it may go.
+     * If the view has an older record for the child, it must receive the tombstone,
+     * however old that is. Only then can the tombstone be purged.
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isRemoved() && mapped.claims().isEmpty() && mapped.removedAt() < this.expiredBefore;

@@ -12,8 +12,8 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answer of {@link RegistryEntryProcessor}: one row for each command, null where there is
- * none.
+ * The result of {@link RegistryEntryProcessor}: the record after each command, or {@code
+ * null} where no record exists.
  */
 public final class RowList implements IdentifiedDataSerializable {
 

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What a member still has to write when it ends, mostly the last one. Hazelcast does that
- * on the thread that ends the member, and tries each entry several times, however long
- * that takes. Here all of them together wait only so long for a store that takes nothing;
- * what is left then counts as written, and the log says how much it was.
+ * Limits the time for persisting pending states when a member shuts down, which mainly
+ * affects the last member. Hazelcast flushes on the shutdown thread and retries each
+ * entry several times, without a time limit. This class applies one timeout to all writes
+ * while the store accepts none. The remaining states are then dropped, and their number
+ * is logged.
  */
 public final class ShutdownFlush implements LifecycleListener, HazelcastInstanceAware {
 
@@ -50,8 +51,8 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     private String reason = "";
 
     /**
-     * Those of a member that has not ended.
-     * @param patience how long the store may take nothing
+     * Create an instance for a member that is still running.
+     * @param patience how long to wait after the last successful write
      */
     public ShutdownFlush(Duration patience) {
         this.patience = patience;
@@ -86,13 +87,16 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
 
     private void reportMissing() {
         if (!this.missing.isEmpty()) {
-            log.error("the last states of {} children are not in the database, they will go on from older ones: {}",
+            log.error(
+                    "Failed to write the latest states of {} children to the database. They will resume from older states: {}",
                     this.missing.size(), this.reason);
             this.missing.clear();
         }
     }
 
-    /** Whether the member ends, and leaves this to another one that has it by now. */
+    /**
+     * Return whether this member is shutting down and another member now owns the key.
+     */
     boolean areLeftToOthers(StateKey key) {
         HazelcastInstance used = this.member;
         if (used == null || !isShuttingDown()) {
@@ -103,8 +107,9 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     }
 
     /**
-     * Writes something of these children, or leaves it.
-     * @throws StoreRefusal if it is to be tried again
+     * Execute a write for the given children. During shutdown, drop it if the timeout has
+     * expired.
+     * @throws StoreRefusal if the write should be retried
      */
     void write(Collection<ChildKey> children, Runnable write) {
         if (!isShuttingDown()) {
@@ -145,7 +150,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
         }
         catch (TimeoutException ex) {
             task.cancel(true);
-            throw new StoreRefusal("no answer within " + this.patience.toSeconds() + " s");
+            throw new StoreRefusal("no response within " + this.patience.toSeconds() + " s");
         }
         catch (ExecutionException ex) {
             Throwable cause = (ex.getCause() != null) ? ex.getCause() : ex;

@@ -15,9 +15,8 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts states in the place of others, or takes them away: what
- * {@link StateEntryProcessor} decided, as its backups carry it out. Leaves all other
- * entries alone.
+ * Applies the changes that {@link StateEntryProcessor} computed to the backups. Other
+ * entries are left unchanged.
  */
 public final class StateBackupProcessor
         implements EntryProcessor<StateKey, StateEntry, Object>, IdentifiedDataSerializable {

@@ -10,7 +10,7 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
-/** Value of the map of states. Never changed once it is there. */
+/** A value of the state map. It is never modified once it is in the map. */
 public final class StateEntry implements IdentifiedDataSerializable {
 
     private StoredState state = new StoredState(0, 0, 0, null);
@@ -22,7 +22,6 @@ public final class StateEntry implements IdentifiedDataSerializable {
         this.state = state;
     }
 
-    /** An entry that holds a state, null if there is none. */
     static @Nullable StateEntry of(@Nullable StoredState state) {
         return (state == null) ? null : new StateEntry(state);
     }
@@ -31,7 +30,6 @@ public final class StateEntry implements IdentifiedDataSerializable {
         return this.state;
     }
 
-    /** What an entry holds, null if there is none. */
     static @Nullable StoredState stateOf(@Nullable StateEntry entry) {
         return (entry == null) ? null : entry.state;
     }

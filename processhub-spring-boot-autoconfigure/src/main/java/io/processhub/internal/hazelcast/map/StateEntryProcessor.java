@@ -19,8 +19,8 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies commands to the states of children, at most one to each. Backups get the states
- * that changed and not the commands, so that they cannot come to another result.
+ * Applies commands to the states of children, at most one command per child. Backups
+ * receive the changed states instead of the commands, so they cannot diverge.
  */
 public final class StateEntryProcessor
         implements EntryProcessor<StateKey, StateEntry, StateEntry>, IdentifiedDataSerializable {
@@ -40,7 +40,7 @@ public final class StateEntryProcessor
         commands.forEach((command) -> this.commands.put(command.key(), command));
     }
 
-    /** Null if there is no state any more. */
+    /** Return {@code null} if no state remains. */
     @Override
     public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
         ChildKey child = entry.getKey().child();
@@ -54,7 +54,7 @@ public final class StateEntryProcessor
         return (after == null) ? null : new StateEntry(command.answer(after));
     }
 
-    /** Null if nothing changed: then there is nothing to back up. */
+    /** Return {@code null} if nothing changed, because no backup is needed. */
     @Override
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<StateKey, StateEntry, StateEntry> getBackupProcessor() {

@@ -11,8 +11,8 @@ import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
- * Key of the map of states. Puts the state of a child into the partition that has its
- * row, so that one operation can work on the states of children that move together.
+ * A key of the state map. It places a child's state in the same partition as its registry
+ * record, so that one operation can process the states of children that move together.
  */
 public final class StateKey implements PartitionAware<Integer>, IdentifiedDataSerializable {
 

@@ -14,8 +14,8 @@ import io.processhub.internal.hazelcast.wire.StateCommand;
 import io.processhub.runtime.StoredState;
 
 /**
- * The map of states, as {@link StateQueue} needs it: many entries in one operation that
- * waits for the backups. Hazelcast's public interface has that for one entry only.
+ * Executes the batches of a {@link StateQueue} on the state map, and waits for the
+ * backups.
  */
 final class StateMap {
 
@@ -29,9 +29,9 @@ final class StateMap {
     }
 
     /**
-     * Carries out commands, at most one for each child, in one operation for each
-     * partition; never blocks, never throws. Answers what is to be known of the states
-     * that there are then.
+     * Execute commands, at most one per child, with one operation per partition. Never
+     * blocks or throws.
+     * @return each command's response, by child
      */
     CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands) {
         try {
@@ -43,7 +43,7 @@ final class StateMap {
                 .thenApply((done) -> states);
         }
         catch (RuntimeException | Error ex) {
-            // whoever comes next waits for an answer
+            // The next batch waits for this stage to complete.
             return CompletableFuture.failedFuture(ex);
         }
     }

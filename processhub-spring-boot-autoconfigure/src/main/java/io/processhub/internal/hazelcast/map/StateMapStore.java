@@ -19,9 +19,9 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Hazelcast calls to keep states of children in a durable store, mostly a while
- * after they were answered and many at once. What cannot be written is tried again. A
- * state is read when its child is first started in the life of a cluster.
+ * A map store for the states of children. It normally writes in batches, shortly after
+ * the states have been acknowledged. Failed writes are retried. A state is loaded when
+ * its child first starts after the cluster has been formed.
  */
 public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
@@ -41,8 +41,8 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     private final ShutdownFlush last;
 
     /**
-     * Those in a store.
-     * @param last hears when the member ends
+     * Create a map store.
+     * @param last controls the writes while the member shuts down
      */
     public StateMapStore(DurableStates states, ShutdownFlush last) {
         this.states = states;
@@ -50,8 +50,8 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     }
 
     /**
-     * Backups get whole entries and need not read: they would do so on a thread that all
-     * maps share. Owners never ask on such a thread.
+     * Skip the load on a partition thread, which all maps share. Only backups load on
+     * such a thread, and they receive whole entries anyway.
      */
     @Override
     public @Nullable StateEntry load(StateKey key) {
@@ -79,7 +79,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         return loaded;
     }
 
-    /** None: states come when they are asked for. */
+    /** Return {@code null}, because states are loaded on demand. */
     @Override
     public @Nullable Iterable<StateKey> loadAllKeys() {
         return null;
@@ -90,7 +90,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         storeAll(Map.of(key, entry));
     }
 
-    /** Those that were only opened, and never kept, need not outlive anything. */
+    /** Skip states that were opened but never saved. */
     @Override
     public void storeAll(Map<StateKey, StateEntry> entries) {
         Map<ChildKey, StoredState> kept = new HashMap<>();
@@ -147,7 +147,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
             return true;
         }
         catch (StoreRefusal ex) {
-            // LastWrites reports the states that remain unwritten.
+            // ShutdownFlush reports the states that remain unwritten.
             return false;
         }
     }

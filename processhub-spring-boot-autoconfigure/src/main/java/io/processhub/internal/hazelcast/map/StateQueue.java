@@ -19,14 +19,15 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands to states that are mostly in one partition of the map. One batch is on its way
- * at a time, what comes meanwhile goes together with the next one: alone, a command waits
- * for nothing; when many children move, one operation serves many of them. A batch whose
- * answer was lost is waited for only so long. Safe for many threads; never blocks.
+ * Batches state commands, which normally belong to one partition. One batch is in flight
+ * at a time, and commands that arrive meanwhile form the next batch. A single command is
+ * therefore sent immediately, and many moving children share one operation. A batch whose
+ * response is lost delays the next one only for a limited time. This class is thread-safe
+ * and never blocks.
  */
 final class StateQueue {
 
-    /** So that nothing else in the partition waits long for a batch to pass. */
+    /** Limits how long one batch occupies its partition. */
     private static final int ENOUGH_BYTES = 256 * 1024;
 
     private final Duration patience;
@@ -38,10 +39,10 @@ final class StateQueue {
     private boolean busy;
 
     /**
-     * Queue that is empty.
-     * @param patience how long one batch holds up the next if it is not answered
-     * @param map carries out commands, at most one for each child; answers what is to be
-     * known of the states that there are then, by the keys of their children
+     * Create an empty queue.
+     * @param patience how long a batch without a response delays the next one
+     * @param map executes commands, at most one per child, and returns the responses by
+     * child
      */
     StateQueue(Duration patience, Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
         this.patience = patience;
@@ -51,7 +52,10 @@ final class StateQueue {
     private record Call(StateCommand command, CompletableFuture<@Nullable StoredState> answer) {
     }
 
-    /** Answers the state after the command, null if there is none. */
+    /**
+     * Queue a command. The result is the state after it, or {@code null} if there is
+     * none.
+     */
     CompletableFuture<@Nullable StoredState> send(StateCommand command) {
         Call call = new Call(command, new CompletableFuture<>());
         synchronized (this.waiting) {
@@ -90,8 +94,8 @@ final class StateQueue {
     }
 
     /**
-     * What fails together is tried once more alone, since one state that cannot be read
-     * must not keep others from their children; not what nobody answered in time.
+     * Send a batch. If it fails, except by timeout, retry each command separately, so
+     * that one unreadable state does not affect the other children.
      */
     private CompletionStage<?> send(Collection<Call> calls) {
         List<StateCommand> commands = calls.stream().map(Call::command).toList();

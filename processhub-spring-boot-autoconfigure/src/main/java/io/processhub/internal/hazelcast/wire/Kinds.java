@@ -14,8 +14,8 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of the kinds of messages, commands and errors: the first byte of each. A number
- * is never given to another kind; a new one comes last in its row.
+ * The type numbers of messages, commands and errors, which are the first byte of each.
+ * Never reuse a number. Add a new type at the end of its list.
  */
 final class Kinds {
 
@@ -63,8 +63,8 @@ final class Kinds {
     }
 
     /**
-     * Format of all kinds of a family: the number, then the record. A number that is not
-     * known here belongs to a later version.
+     * Return the format for a sealed interface: the type number, followed by the record.
+     * An unknown number comes from a later version.
      */
     static ValueFormat<Object> of(Class<?> family) {
         return new ValueFormat<>((out, value) -> {

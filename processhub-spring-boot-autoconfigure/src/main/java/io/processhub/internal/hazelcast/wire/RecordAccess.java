@@ -13,20 +13,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a record apart and puts it together, by a small class that is made for it.
- * Reflection and method handles would have the JVM make and compile a class for each
- * field instead, just when a fresh member has to start or take over thousands of
- * children.
+ * Reads a record's components and calls its constructor, through a small generated class.
+ * With reflection or method handles, the JVM would generate and compile a class for each
+ * component, just when a new member has to start or take over thousands of children.
  */
 public interface RecordAccess {
 
-    /** Puts the values of its fields there, in their order. */
+    /** Copy the record's components into the array, in declaration order. */
     void read(Object record, @Nullable Object[] values);
 
-    /** The record that has these values. */
+    /** Create a record from its component values. */
     Object create(@Nullable Object[] values);
 
-    /** For one of our records, also a private one. */
+    /** Generate an implementation for a ProcessHub record, which may be private. */
     static RecordAccess of(Class<?> type) {
         MethodTypeDesc plain = ConstantDescs.MTD_void;
         ClassDesc object = ConstantDescs.CD_Object;

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How records look as bytes: the size of all fields, then the fields in their order. So a
- * reader that knows fewer of them skips the rest, and one that knows more finds the end:
- * what is missing is null if it may be, else empty, that is 0, false or without elements.
+ * The binary format of a record: the total size, followed by the fields in declaration
+ * order. A reader that knows fewer fields skips the rest. A reader that knows more fields
+ * uses defaults for the missing ones: {@code null} if the field is nullable, otherwise 0,
+ * {@code false} or empty.
  */
 final class RecordFormat {
 

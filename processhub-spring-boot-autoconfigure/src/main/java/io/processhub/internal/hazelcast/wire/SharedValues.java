@@ -4,13 +4,13 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances read before, for values that stand in many rows: a cluster has few members
- * and few types of children. One place for each hash; a race only costs a second
+ * Interns values that occur in many records, such as member IDs and child type names. The
+ * cache has one slot per hash and is not synchronized. A race only creates a duplicate
  * instance.
  */
 final class SharedValues {
 
-    /** Longer text is arguments and replies. */
+    /** Longer strings are arguments or replies, which rarely repeat. */
     private static final int LONGEST = 64;
 
     private static final int TEXT_BITS = 10;

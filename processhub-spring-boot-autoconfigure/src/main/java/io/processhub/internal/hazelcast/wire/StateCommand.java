@@ -5,31 +5,29 @@ import io.processhub.internal.runtime.StateClaim;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One step on the state of one child. Taking it twice does the same as taking it once.
- */
+/** An idempotent operation on the state of one child. */
 public sealed interface StateCommand {
 
     ChildKey key();
 
     /**
-     * The state after the step; the same instance if nothing changes; null if there is
-     * none.
-     * @param current null if nothing is kept
+     * Return the state after this command: the same instance if nothing changes, or
+     * {@code null} if no state remains.
+     * @param current the stored state, or {@code null} if there is none
      */
     @Nullable StoredState apply(@Nullable StoredState current);
 
-    /** What whoever sent it wants to know of the state after the step. */
+    /** Return the part of the resulting state that the sender needs. */
     default StoredState answer(StoredState after) {
         return after;
     }
 
-    /** Roughly how much there is to send. */
+    /** Return the approximate serialized size in bytes. */
     default int size() {
         return 64;
     }
 
-    /** Opens the state for a claim, and answers it. */
+    /** Opens the state for a claim, and returns it. */
     record Open(StateClaim claim) implements StateCommand {
 
         @Override
@@ -45,7 +43,8 @@ public sealed interface StateCommand {
     }
 
     /**
-     * Writes a state, unless what is there is as new; answers how new it then is.
+     * Writes a state unless the stored one is at least as new. Returns the resulting
+     * epoch and version.
      */
     record Save(ChildKey key, StoredState state) implements StateCommand {
 
@@ -67,7 +66,7 @@ public sealed interface StateCommand {
 
     }
 
-    /** Takes the state away, unless a later epoch has opened it. */
+    /** Deletes the state, unless a later epoch has opened it. */
     record Forget(ChildKey key, long epoch) implements StateCommand {
 
         @Override

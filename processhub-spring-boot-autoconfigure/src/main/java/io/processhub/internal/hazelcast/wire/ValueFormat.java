@@ -7,12 +7,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How values of one type look as bytes. Null is one byte, 0, except for numbers and
- * flags, which are never null.
+ * The binary format of one type. {@code null} is a single zero byte, except for numbers
+ * and booleans, which are never {@code null}.
  *
- * @param writer writes a value
- * @param reader reads one
- * @param empty what stands for a value that nobody wrote and that cannot be null
+ * @param empty supplies the default for a non-nullable field that the sender did not
+ * write
  */
 record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nullable T> reader, Supplier<T> empty) {
 
@@ -30,8 +29,8 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
     }
 
     /**
-     * The same bytes, but a value that nearly all rows have is not taken apart and put
-     * together each time, and all share one instance of it.
+     * Return the same format with a fast path for a value that most records have. That
+     * value's bytes are precomputed, and all readers share one instance of it.
      */
     ValueFormat<T> mostly(T usual) {
         WireOutput written = new WireOutput();
@@ -47,7 +46,9 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
         }, (in) -> in.skips(bytes) ? usual : this.reader.apply(in), this.empty);
     }
 
-    /** Format of another type, whose values are written as those of this one. */
+    /**
+     * Return a format for another type that converts its values to and from this type.
+     */
     <V> ValueFormat<V> as(Function<V, T> there, Function<T, V> back) {
         return new ValueFormat<>((out, value) -> this.writer.accept(out, there.apply(value)), (in) -> {
             T value = this.reader.apply(in);

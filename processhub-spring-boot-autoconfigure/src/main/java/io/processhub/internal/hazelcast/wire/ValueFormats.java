@@ -49,7 +49,7 @@ final class ValueFormats {
     private ValueFormats() {
     }
 
-    /** A duration as a record. */
+    /** The wire representation of a {@link Duration}. */
     private record Time(long seconds, int nanos) {
 
         static Time of(Duration duration) {
@@ -62,13 +62,16 @@ final class ValueFormats {
 
     }
 
-    /** Arguments of children are whatever the caller gave until they leave its JVM. */
+    /**
+     * A child's arguments can be any object locally, but must be converted to JSON before
+     * they are sent.
+     */
     private static String json(Object args) {
         if (args instanceof Json json) {
             return json.text();
         }
         throw new IllegalArgumentException(
-                "args: " + args.getClass().getName() + " (expected: JSON, since they leave this JVM)");
+                "args: " + args.getClass().getName() + " (expected: JSON, because they are sent to another member)");
     }
 
     @SuppressWarnings("unchecked")
@@ -84,7 +87,8 @@ final class ValueFormats {
             case Class<?> family when family.isSealed() -> Kinds.of(family);
             case ParameterizedType generic -> collection((Class<?>) generic.getRawType(),
                     Arrays.stream(generic.getActualTypeArguments()).map(ValueFormats::of).toList());
-            default -> throw new IllegalArgumentException("type: " + type + " (expected: one that can travel)");
+            default -> throw new IllegalArgumentException(
+                    "type: " + type + " (expected: a type that the wire format supports)");
         };
     }
 

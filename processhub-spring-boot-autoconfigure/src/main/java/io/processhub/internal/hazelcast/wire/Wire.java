@@ -8,14 +8,14 @@ import java.util.Arrays;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 
 /**
- * Turns values into bytes and back: records, and kinds of a sealed interface that have a
- * number in {@link Kinds}.
+ * Serializes records, and the implementations of sealed interfaces that have a number in
+ * {@link Kinds}.
  */
 public final class Wire {
 
     /**
-     * Begins everything that Hazelcast carries. Raised only if members of earlier
-     * versions must not read on.
+     * The version byte that precedes every serialized object. Increase it only if members
+     * of earlier versions must reject the data.
      */
     private static final int FORMAT = 2;
 
@@ -33,7 +33,7 @@ public final class Wire {
     private Wire() {
     }
 
-    /** A value of this type as bytes. */
+    /** Serialize a value as the given type. */
     public static <T> byte[] bytes(Class<? super T> type, T value) {
         return written(type, value).toBytes();
     }
@@ -45,8 +45,9 @@ public final class Wire {
     }
 
     /**
-     * The value that became these bytes.
-     * @throws RuntimeException if they say something that only later versions know
+     * Deserialize a value.
+     * @throws RuntimeException if the data contains a type or constant from a later
+     * version
      */
     public static <T> T value(Class<T> type, byte[] bytes) {
         Object value = FORMATS.get(type).read(new WireInput(bytes));
@@ -56,24 +57,25 @@ public final class Wire {
         return type.cast(value);
     }
 
-    /** Writes a record, or an id, into something that Hazelcast carries. */
+    /** Write a record or an ID to a Hazelcast stream. */
     public static void write(DataOutput out, Object value) throws IOException {
         out.writeByte(FORMAT);
         written(value.getClass(), value).writeTo(out);
     }
 
-    /** Reads what {@link #write} wrote. */
+    /** Read a value that {@link #write} wrote. */
     public static <T> T read(DataInput in, Class<T> type) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
             throw new HazelcastSerializationException("ProcessHub wire format: " + format + " (expected: " + FORMAT
-                    + "; a member runs a version of ProcessHub that does not work together with this one)");
+                    + "; a member runs an incompatible version of ProcessHub)");
         }
         return value(type, bytes(in, in.readInt()));
     }
 
     /**
-     * Piece by piece, so that a wrong size asks for no more memory than there are bytes.
+     * Read in chunks, so that a corrupt size cannot cause an allocation much larger than
+     * the data.
      */
     private static byte[] bytes(DataInput in, int size) throws IOException {
         byte[] bytes = new byte[Math.clamp(size, 0, MOST_AT_ONCE)];

@@ -7,8 +7,8 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link WireOutput} wrote. Believes no size that is greater than what is
- * there.
+ * Reads the output of {@link WireOutput}. Rejects any size that exceeds the remaining
+ * data.
  */
 final class WireInput {
 
@@ -34,7 +34,8 @@ final class WireInput {
 
     int octet() {
         if (isAtEnd()) {
-            throw new HazelcastSerializationException("ProcessHub: bytes end too early, after " + this.end);
+            throw new HazelcastSerializationException(
+                    "ProcessHub: unexpected end of data after " + this.end + " bytes");
         }
         return this.bytes[this.position++] & 0xFF;
     }
@@ -65,8 +66,8 @@ final class WireInput {
     }
 
     /**
-     * Size of what follows, in bytes or in elements of at least one byte; -1 if it is
-     * null.
+     * Read the size of the next value, in bytes or in elements of at least one byte.
+     * Returns -1 for {@code null}.
      */
     int size() {
         long size = count() - 1;
@@ -77,7 +78,7 @@ final class WireInput {
         return (int) size;
     }
 
-    /** Goes on after these bytes if they follow; answers whether they do. */
+    /** Skip the given bytes if they come next, and return whether they did. */
     boolean skips(byte[] known) {
         int after = this.position + known.length;
         boolean follow = after <= this.end && Arrays.equals(this.bytes, this.position, after, known, 0, known.length);
@@ -87,7 +88,9 @@ final class WireInput {
         return follow;
     }
 
-    /** What follows, and nothing after it. */
+    /**
+     * Consume the next {@code size} bytes, and return an input that is limited to them.
+     */
     WireInput next(int size) {
         int start = this.position;
         this.position += size;

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Bytes that are written. Small numbers take one; what has a size begins with it, plus
- * one, since 0 stands for null.
+ * A growing buffer for serialized data. Small numbers take one byte. A variable-length
+ * value starts with its size plus one, because 0 represents {@code null}.
  */
 final class WireOutput {
 
@@ -22,7 +22,10 @@ final class WireOutput {
         this.bytes[this.size++] = (byte) value;
     }
 
-    /** Seven bits in each byte, the lowest first; all eight in the ninth. */
+    /**
+     * Write an unsigned varint: seven bits per byte, lowest first, and all eight bits in
+     * the ninth byte.
+     */
     void count(long value) {
         makeRoom(LONGEST_COUNT);
         long rest = value;
@@ -33,7 +36,7 @@ final class WireOutput {
         this.bytes[this.size++] = (byte) rest;
     }
 
-    /** A number that may be negative: the sign stands in the lowest bit. */
+    /** Write a signed number in zigzag encoding. */
     void number(long value) {
         count((value << 1) ^ (value >> 63));
     }
@@ -54,7 +57,7 @@ final class WireOutput {
         raw(value);
     }
 
-    /** Without their size. */
+    /** Write bytes without a size prefix. */
     void raw(byte[] value) {
         makeRoom(value.length);
         System.arraycopy(value, 0, this.bytes, this.size, value.length);
@@ -62,15 +65,15 @@ final class WireOutput {
     }
 
     /**
-     * Begins something whose size is not known yet.
-     * @return to be given to {@link #end}
+     * Start a value whose size is not known yet.
+     * @return the position to pass to {@link #end}
      */
     int begin() {
         octet(0);
         return this.size;
     }
 
-    /** Puts the size before what was written since its begin: mostly one byte. */
+    /** Fill in the size prefix, which usually fits in the one reserved byte. */
     void end(int start) {
         int length = this.size - start;
         if (length < 0x7F) {

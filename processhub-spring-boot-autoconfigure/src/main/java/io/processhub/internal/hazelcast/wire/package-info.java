@@ -1,40 +1,29 @@
 /**
- * <b>How everything looks as bytes.</b> A message, a row or a command is a record, and
- * its fields are declared there and nowhere else. This package writes them in their
- * order, with their size before them, so members of different versions understand each
- * other.
+ * The binary wire format; {@link Wire} is the entry point. Each message, registry record
+ * and command is a Java record, whose declaration is the only definition of its fields.
+ * The fields are written in order after their total size, so that members of different
+ * versions can read each other's data.
  *
  * <p>
- * <b>What a later version may change</b>
+ * <b>Compatibility rules</b>
  * <ul>
- * <li>A record may get more fields, after those that it has. Earlier versions skip them;
- * where they are missing they are null if they may be, else 0, false or empty.</li>
- * <li>There may be more kinds of messages, commands and errors, at the end of their row
- * in {@link Kinds}, and more constants of an enum, after the others. Members that do not
- * know a message leave it out; they refuse a command, or a row, as a whole.</li>
- * <li>So new kinds and constants, and fields of rows that must not get lost, are sent
- * when all members know them: {@code MembershipView.protocol()} says so.</li>
- * <li>Nothing is ever taken away, renumbered or given another type. The bytes of each
- * released version are kept among the tests, and read by every later build:
- * {@code GoldenBytesTest} adds those of a new field, which are committed with it.</li>
+ * <li>A record may gain fields at its end. Earlier versions skip them. A missing field is
+ * read as {@code null} if it is nullable, otherwise as 0, {@code false} or empty.</li>
+ * <li>New messages, commands and errors go at the end of their list in {@link Kinds}, and
+ * new enum constants go last. A member ignores a message that it does not know, but
+ * rejects a command or registry record that it cannot read.</li>
+ * <li>Therefore, send new types and constants, and record fields that must not be lost,
+ * only when all members support them. {@code MembershipView.protocol()} indicates
+ * that.</li>
+ * <li>Never remove, renumber or retype anything. The tests contain the bytes of each
+ * released version, and every later build must read them. {@code GoldenBytesTest} adds
+ * samples for a new field; commit them with the field.</li>
  * </ul>
  *
  * <p>
- * <b>The way of a value</b>
- * <ul>
- * <li>{@link Wire}: from a value to bytes, and back</li>
- * <li>{@link ValueFormats}: finds the {@link ValueFormat} of a type; {@link RecordFormat}
- * for records, {@link Kinds} for those that have a number</li>
- * <li>{@link RecordAccess}: from a record to the values of its fields, and back</li>
- * <li>{@link WireOutput}, {@link WireInput}, {@link SharedValues}: numbers and text</li>
- * <li>{@link WireType}: the numbers of what Hazelcast carries</li>
- * <li>{@link StateCommand}: commands to states</li>
- * </ul>
- *
- * <p>
- * <b>Why no library:</b> Jackson's CBOR and Smile take two to four times as long to read
- * rows, and up to a fifth more bytes. Each start of a child reads its row about six
- * times.
+ * <b>Why no library is used:</b> Jackson's CBOR and Smile take two to four times as long
+ * to read registry records, and need up to 20% more bytes. Each start of a child reads
+ * its record about six times.
  */
 @NullMarked
 package io.processhub.internal.hazelcast.wire;

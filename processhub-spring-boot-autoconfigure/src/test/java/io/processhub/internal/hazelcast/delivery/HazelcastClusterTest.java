@@ -98,7 +98,7 @@ class HazelcastClusterTest {
         }
         await().atMost(SOON).until(() -> heard.nodes().size() == 3);
         assertThat(output)
-            .containsOnlyOnce("members run different versions of Hazelcast, [" + here + ", " + later + "]");
+            .containsOnlyOnce("Members run different versions of Hazelcast: [" + here + ", " + later + "]");
     }
 
     @Test
@@ -270,7 +270,7 @@ class HazelcastClusterTest {
             .fireLifecycleEvent(LifecycleEvent.LifecycleState.MERGE_FAILED);
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(heard.ends)
-                .containsExactly("Hazelcast could not merge with the rest of the cluster after a split"));
+                .containsExactly("Hazelcast could not merge with the rest of the cluster after a network partition"));
     }
 
     @Test

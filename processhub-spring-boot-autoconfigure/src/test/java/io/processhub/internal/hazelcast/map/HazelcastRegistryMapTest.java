@@ -75,7 +75,7 @@ class HazelcastRegistryMapTest extends RegistryMapContract {
         ChildKey child = Trouble.childOn(member, RegistryBucket::of);
         Trouble.assertFailsInTime(member.getMap(HazelcastConfigs.registryName(hubId)), RegistryBucket.of(child),
                 (time) -> new HazelcastRegistryMap(member, hubId, time).apply(List.of(create(child.value(), 1))),
-                "registry map: no answer within 200 ms");
+                "The registry map did not respond within 200 ms");
     }
 
     @Test

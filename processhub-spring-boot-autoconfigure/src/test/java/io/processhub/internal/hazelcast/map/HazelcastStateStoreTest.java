@@ -101,7 +101,7 @@ class HazelcastStateStoreTest extends StateStoreContract {
         ChildKey child = Trouble.childOn(member, StateKey::new);
         Trouble.assertFailsInTime(member.getMap(HazelcastConfigs.statesName(hubId)), new StateKey(child),
                 (time) -> new HazelcastStateStore(member, hubId, time).open(new StateClaim(child, 7, 100)),
-                "map of states: no answer within 200 ms");
+                "The state map did not respond within 200 ms");
     }
 
     @Test
