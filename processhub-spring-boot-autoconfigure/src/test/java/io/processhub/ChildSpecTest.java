@@ -14,14 +14,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 class ChildSpecTest {
 
     @Test
-    void theTypeIsNamedByTheAnnotation() {
+    void typeNameComesFromAnnotation() {
         assertThat(ChildSpec.of("a", Feed.class, "eur").type()).isEqualTo("price-feed");
         assertThat(ChildSpec.of("a", Feed.class, "eur").args()).isEqualTo("eur");
         assertThat(ChildSpec.of("a", Cleaner.class).args()).isNull();
     }
 
     @Test
-    void aPartIsChangedWithoutTouchingTheOriginal() {
+    void modifiersReturnCopyAndLeaveOriginalUnchanged() {
         ChildSpec plain = ChildSpec.of("a", "worker", null);
         ChildSpec changed = plain.tag("x")
             .metadata("k", "v")
@@ -36,7 +36,7 @@ class ChildSpecTest {
     }
 
     @Test
-    void tagsAreASetInAStableOrderThatNobodyCanChange() {
+    void tagsAreSortedAndUnmodifiable() {
         Set<String> tags = new HashSet<>(List.of("c", "a", "b"));
         ChildSpec spec = new ChildSpec(ChildKey.of("a"), "worker", null, tags, Map.of(), null, Duration.ofSeconds(1),
                 Placement.ANYWHERE);
@@ -46,7 +46,7 @@ class ChildSpecTest {
     }
 
     @Test
-    void whatReachesLogsHasNeitherArgumentsNorMetadata() {
+    void toStringOmitsArgumentsAndMetadata() {
         ChildSpec spec = ChildSpec.of("EUR/USD", "feed", "password").metadata("token", "4711").tag("fx");
         assertThat(new ProcessHubEvent.RegistryInserted(new ChildRecord(spec, 1, 1, List.of(), 1, 0)).toString())
             .contains("EUR/USD", "feed", "fx")

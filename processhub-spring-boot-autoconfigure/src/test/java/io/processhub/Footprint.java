@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How much an object of ours remembers: what is in its collections, field by field. */
+/**
+ * Measures how much data an object retains by counting the entries in its collections.
+ */
 public final class Footprint {
 
     private final Map<String, Integer> entries = new TreeMap<>();
@@ -19,7 +21,10 @@ public final class Footprint {
     private Footprint() {
     }
 
-    /** Entries of all collections that can be reached, by the fields that hold them. */
+    /**
+     * Return the number of entries in all collections reachable from the root, by field
+     * name.
+     */
     public static Map<String, Integer> of(Object root) {
         Footprint footprint = new Footprint();
         footprint.visit("", root);

@@ -19,7 +19,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** What a record cannot hold; callers without null checks may pass null all the same. */
+/**
+ * Tests argument validation, including nulls passed by callers that do not use null
+ * checking.
+ */
 @NullUnmarked
 class InvalidValuesTest {
 
@@ -29,7 +32,7 @@ class InvalidValuesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({ "names", "specs", "members", "policies", "strategies" })
-    void theMessageNamesTheValueAndWhatWasExpected(String message, ThrowingCallable construction) {
+    void messageNamesValueAndExpectation(String message, ThrowingCallable construction) {
         assertThatIllegalArgumentException().isThrownBy(construction).withMessage(message);
     }
 
@@ -117,11 +120,11 @@ class InvalidValuesTest {
 
     @ParameterizedTest
     @MethodSource
-    void valuesAtTheBoundsAreFine(ThrowingCallable construction) {
+    void boundaryValuesAreAccepted(ThrowingCallable construction) {
         assertThatCode(construction).doesNotThrowAnyException();
     }
 
-    static Stream<ThrowingCallable> valuesAtTheBoundsAreFine() {
+    static Stream<ThrowingCallable> boundaryValuesAreAccepted() {
         Duration least = Duration.ofNanos(1);
         return Stream.of(() -> ChildKey.of("x"), () -> ChildKey.of("x".repeat(512)),
                 () -> ChildSpec.of("a", "t", null).shutdown(least), () -> StartOptions.defaults().timeout(least),

@@ -1,8 +1,9 @@
 package io.processhub;
 
 /**
- * Sizes of tests. Each build plays the short form; {@code .ci/long} sets
- * {@code -Dprocesshub.long=400}, plays the long one, and 400 times as many seeds.
+ * Scales tests for the long run. A regular build uses the small sizes. {@code .ci/long}
+ * sets {@code -Dprocesshub.long=400}, which selects the large sizes and runs 400 times as
+ * many seeds.
  */
 public final class LongRun {
 
@@ -11,12 +12,15 @@ public final class LongRun {
     private LongRun() {
     }
 
-    /** How many children, calls or seconds a test takes. */
+    /**
+     * Return the size for the current run, such as a number of children, calls or
+     * seconds.
+     */
     public static int size(int inEachBuild, int inLongRun) {
         return (TIMES > 0) ? inLongRun : inEachBuild;
     }
 
-    /** How many times as many seeds are played. */
+    /** Return the multiplier for the number of seeds. */
     static int times() {
         return Math.max(1, TIMES);
     }

@@ -4,8 +4,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.Extension;
 
 /**
- * Found by JUnit. What fails on a thread of a member that was killed fails no test that
- * happens to wait for something at that moment.
+ * An auto-detected JUnit extension that makes Awaitility ignore uncaught exceptions.
+ * Otherwise, an exception on a thread of a killed member would fail whichever test is
+ * waiting at that moment.
  */
 public final class OtherThreads implements Extension {
 

@@ -20,10 +20,10 @@ import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 /**
- * An application that has the starter and nothing else. Our tests have all that is
- * optional on their class path, and most of a start would go to Actuator, tracing and
- * Spring Cloud. Tests of how a hub gets along with those enable all auto-configuration,
- * and so does the {@link LongRun long run}.
+ * Declares a test application with only the auto-configuration that the starter needs.
+ * All optional dependencies are on the test class path, so Actuator, tracing and Spring
+ * Cloud would otherwise dominate the startup time. Tests of those integrations enable all
+ * auto-configuration, as does the {@link LongRun long run}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

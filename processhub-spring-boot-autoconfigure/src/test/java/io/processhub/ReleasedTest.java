@@ -29,19 +29,22 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What applications could use of a released version is still there: classes with their
- * members, and settings. What takes the place of something leaves it there, deprecated.
- * At a release {@code -Dprocesshub.release=true} adds what is new to the lists.
+ * Checks that all released classes, members and properties still exist. Replaced API must
+ * remain, marked as deprecated. At release time, run with {@code
+ * -Dprocesshub.release=true} to add the new API to the lists.
  */
 class ReleasedTest {
 
     private static final Path LISTS = Path.of("src/test/resources/released");
 
-    /** Words that may come and go without harm to those who use a member. */
+    /** Modifiers that are ignored when signatures are compared. */
     private static final String MODIFIERS = "\\b(abstract|final|default|synchronized|native|strictfp|"
             + "transient|volatile) ";
 
-    /** Each line is a class, or one with a member. */
+    /**
+     * Return the released API. Each line names a class, or a class and one of its
+     * members.
+     */
     private static List<String> released() throws IOException {
         List<String> released = Files.readAllLines(LISTS.resolve("api.txt"));
         assertThat(released).hasSizeGreaterThan(1000);
@@ -76,8 +79,8 @@ class ReleasedTest {
     }
 
     /**
-     * Those beside this class and the kits for tests are for applications, and so are
-     * others that are listed.
+     * Return the API classes: the public classes of {@code io.processhub} and {@code
+     * io.processhub.test}, and all classes that are already listed.
      */
     private static Set<Class<?>> publicClasses() throws IOException {
         Set<Class<?>> types = new LinkedHashSet<>();
@@ -100,7 +103,7 @@ class ReleasedTest {
     }
 
     @Test
-    void classesAndTheirMembersAreStillThere() throws IOException {
+    void releasedClassesAndMembersStillExist() throws IOException {
         assertThat(currentMembers(releasedClasses())).containsAll(releasedMembers());
     }
 
@@ -116,7 +119,7 @@ class ReleasedTest {
     /** The lists that were published with a release have no {@code throws} clauses. */
     @ParameterizedTest
     @ValueSource(strings = { "38d1d94", "244d26c" })
-    void everythingListedForAReleaseIsStillThere(String release) throws IOException {
+    void everythingListedForEachReleaseStillExists(String release) throws IOException {
         Map<Boolean, List<String>> lines = Files.readAllLines(LISTS.resolve("api-" + release + ".txt"))
             .stream()
             .collect(Collectors.partitioningBy((line) -> line.contains(" :: ")));
@@ -129,9 +132,9 @@ class ReleasedTest {
             .isSubsetOf(settings());
     }
 
-    /** Else those that applications have written would lack something. */
+    /** A new abstract method would break existing implementations in applications. */
     @Test
-    void interfacesAskForNoMoreMethods() throws IOException {
+    void interfacesHaveNoNewAbstractMethods() throws IOException {
         Set<String> wanted = new TreeSet<>();
         for (String name : releasedClasses()) {
             Class<?> type = type(name);
@@ -149,13 +152,16 @@ class ReleasedTest {
     }
 
     @Test
-    void classesCanBeUsedAsTheyCould() throws IOException {
+    void classesStillSupportReleasedUses() throws IOException {
         Set<String> uses = new HashSet<>();
         releasedClasses().forEach((name) -> uses.addAll(uses(type(name))));
         assertThat(Files.readAllLines(LISTS.resolve("uses.txt"))).hasSizeGreaterThan(100).isSubsetOf(uses);
     }
 
-    /** What a program may do with a class, which its members do not tell. */
+    /**
+     * Describe the permitted uses of a class that its member signatures do not show, such
+     * as subclassing.
+     */
     private static Set<String> uses(Class<?> type) {
         Set<String> uses = new TreeSet<>();
         supertypes(type).filter((above) -> above != Object.class && Modifier.isPublic(above.getModifiers()))
@@ -187,7 +193,7 @@ class ReleasedTest {
             return Class.forName(name);
         }
         catch (ClassNotFoundException ex) {
-            throw new AssertionError("class " + name + " is gone", ex);
+            throw new AssertionError("class " + name + " no longer exists", ex);
         }
     }
 
@@ -209,7 +215,7 @@ class ReleasedTest {
     }
 
     /**
-     * A line without what makes no difference, and without the class that declares it.
+     * Normalize a signature by removing the ignored modifiers and the declaring class.
      */
     private static String essence(String line) {
         String[] parts = line.replaceAll(MODIFIERS, "").replaceAll(";$", "").replace(", ", ",").split(" :: ");
@@ -230,7 +236,7 @@ class ReleasedTest {
     }
 
     @Test
-    void settingsAreStillThere() throws IOException {
+    void releasedPropertiesStillExist() throws IOException {
         assertThat(settings()).containsAll(Files.readAllLines(LISTS.resolve("properties.txt")));
     }
 

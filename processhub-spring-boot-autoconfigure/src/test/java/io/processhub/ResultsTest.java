@@ -21,7 +21,7 @@ class ResultsTest {
     private static final MemberId SECOND = new MemberId("m2");
 
     @Test
-    void aStartTellsWhatWasStartedInTheOrderOfTheCallAndWhere() {
+    void startResultListsChildrenInRequestOrderAndTheirMembers() {
         Map<ChildKey, List<Claim>> started = new LinkedHashMap<>();
         started.put(B, List.of(claim(SECOND)));
         started.put(A, List.of(claim(FIRST)));
@@ -35,7 +35,7 @@ class ResultsTest {
     }
 
     @Test
-    void aStartThatFailedSaysWhyAndKeepsTheResult() {
+    void startExceptionGivesReasonAndCarriesResult() {
         StartResult result = new StartResult(Map.of(A, List.of(claim(FIRST))),
                 List.of(new ChildError.AlreadyExists(B, List.of(claim(SECOND)))), true);
         assertThat(result.status()).isEqualTo(StartResult.Status.ERROR);
@@ -45,7 +45,7 @@ class ResultsTest {
     }
 
     @Test
-    void ofManyErrorsTheFirstFewAreShown() {
+    void messageListsOnlyFirstFewErrors() {
         List<ChildError> errors = IntStream.range(0, 1000)
             .<ChildError>mapToObj((i) -> new ChildError.NotFound(ChildKey.of("k" + i)))
             .toList();
@@ -57,7 +57,7 @@ class ResultsTest {
     }
 
     @Test
-    void aStopTellsWhereTheChildrenRan() {
+    void stopResultListsStoppedChildren() {
         StopResult result = new StopResult(Map.of(A, List.of(FIRST)), List.of());
         assertThat(result.ids()).containsExactly("a");
         assertThat(result.orThrow()).isSameAs(result);

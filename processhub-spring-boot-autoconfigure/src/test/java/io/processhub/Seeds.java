@@ -7,63 +7,66 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seeds of all tests that are to hold for any seed. Each build plays the same few, so
- * that a red one means the change. {@code .ci/long} plays many new ones, and
- * {@code -Dprocesshub.seed=42} replays one: a failure names the whole command.
- *
+ * Provides the random seeds for tests that must pass with any seed. Every regular build
+ * uses the same few seeds, so a failure is caused by the change under test. {@code
+ * .ci/long} uses many new seeds, and {@code -Dprocesshub.seed=42} replays a single one. A
+ * failure message includes the full replay command.
  * <p>
- * Statistics over a fixed sample, bytes that are kept, mere filling and the search for a
- * planted mistake have seeds of their own, which these properties do not change. A
- * comment there says why.
+ * Statistical tests over a fixed sample, golden files, filler data and searches for
+ * deliberately injected bugs use fixed seeds that these properties do not affect. A
+ * comment at each such seed gives the reason.
  */
 public final class Seeds {
 
-    /** The only seed to be played; null if a test plays those that it names. */
+    /** The single seed to replay, or {@code null} to run the usual range. */
     private static final @Nullable Long ONLY = Long.getLong("processhub.seed");
 
-    /** Added to each seed, so that a long run plays others than each build does. */
+    /**
+     * The offset added to each seed, so that a long run uses different seeds than a
+     * regular build.
+     */
     private static final long FIRST = Long.getLong("processhub.first-seed", 0);
 
     private Seeds() {
     }
 
-    /** The seed of a test that plays one; its output names the command, too. */
+    /** Return the seed for a test that needs only one, and print the replay command. */
     public static long one() {
         long seed = (ONLY != null) ? ONLY : 1 + FIRST;
         System.out.println(replay(caller(), seed));
         return seed;
     }
 
-    /** How many are played where each build plays so many. */
+    /** Return the number of seeds to run, given the number for a regular build. */
     public static long count(int inEachBuild) {
         return (ONLY != null) ? 1 : (long) inEachBuild * LongRun.times();
     }
 
-    /** Plays them; in the long run on all processors. */
-    public static void play(int inEachBuild, LongConsumer life) {
+    /** Run a scenario once per seed. The long run executes the seeds in parallel. */
+    public static void play(int inEachBuild, LongConsumer scenario) {
         sum(inEachBuild, (seed) -> {
-            life.accept(seed);
+            scenario.accept(seed);
             return 0;
         });
     }
 
-    /** Plays them, and adds up what they answer. */
-    public static long sum(int inEachBuild, LongUnaryOperator life) {
+    /** Run a scenario once per seed and return the sum of the results. */
+    public static long sum(int inEachBuild, LongUnaryOperator scenario) {
         String test = caller();
         LongStream seeds = (ONLY != null) ? LongStream.of(ONLY) : LongStream.range(FIRST, FIRST + count(inEachBuild));
         try {
-            return ((LongRun.times() > 1) ? seeds.parallel() : seeds).map((seed) -> play(test, seed, life)).sum();
+            return ((LongRun.times() > 1) ? seeds.parallel() : seeds).map((seed) -> play(test, seed, scenario)).sum();
         }
         catch (AssertionError ex) {
-            // a parallel stream wraps the failure of another thread in one without a
-            // message
+            // A parallel stream wraps a failure from another thread in an error without a
+            // message.
             throw (ex.getMessage() == null && ex.getCause() instanceof AssertionError cause) ? cause : ex;
         }
     }
 
-    private static long play(String test, long seed, LongUnaryOperator life) {
+    private static long play(String test, long seed, LongUnaryOperator scenario) {
         try {
-            return life.applyAsLong(seed);
+            return scenario.applyAsLong(seed);
         }
         catch (AssertionError | RuntimeException ex) {
             throw new AssertionError(ex.getMessage() + System.lineSeparator() + replay(test, seed), ex);
@@ -75,7 +78,9 @@ public final class Seeds {
                 + " -Dprocesshub.seed=" + seed;
     }
 
-    /** The test method that plays them, or the class, as Surefire names it. */
+    /**
+     * Return the calling test method or class in the format of Surefire's {@code -Dtest}.
+     */
     private static String caller() {
         return StackWalker.getInstance()
             .walk((frames) -> frames.filter((frame) -> frame.getClassName().endsWith("Test"))

@@ -18,13 +18,13 @@ class StartOptionsTest {
     private static final StartOptions DEFAULTS = StartOptions.defaults();
 
     @Test
-    void byDefaultAStartWaitsTenSecondsRefusesIdsThatExistAndGoesOnAfterFailures() {
+    void defaultsWaitTenSecondsRejectExistingIdsAndContinueOnFailure() {
         assertThat(DEFAULTS).isEqualTo(
                 new StartOptions(Duration.ofSeconds(10), true, OnFailure.CONTINUE, true, Set.of(), Map.of(), Map.of()));
     }
 
     @Test
-    void aPartIsChangedWithoutTouchingTheOthersOrTheOriginal() {
+    void modifiersChangeOneOptionAndLeaveOriginalUnchanged() {
         StartOptions options = DEFAULTS.timeout(Duration.ofMinutes(1))
             .checkExisting(false)
             .onFailure(OnFailure.ROLLBACK)
@@ -42,7 +42,7 @@ class StartOptionsTest {
     }
 
     @Test
-    void tagsAndMetadataAddUpInAStableOrder() {
+    void tagsAndMetadataAccumulateInSortedOrder() {
         StartOptions options = DEFAULTS.tag("c").tag("a").tag("b").tag("a").metadata("z", "1").metadata("y", "2");
         assertThat(options.tags()).containsExactly("a", "b", "c");
         assertThat(options.metadata().keySet()).containsExactly("y", "z");
@@ -50,7 +50,7 @@ class StartOptionsTest {
     }
 
     @Test
-    void whatTheCallerDoesWithItsCollectionsAfterwardsDoesNotMatter() {
+    void constructorCopiesCollections() {
         Set<String> tags = new HashSet<>(List.of("a", "b"));
         Map<String, String> metadata = new HashMap<>(Map.of("k", "v"));
         StartOptions options = new StartOptions(Duration.ofSeconds(1), true, OnFailure.CONTINUE, true, tags, metadata,
@@ -62,7 +62,7 @@ class StartOptionsTest {
     }
 
     @Test
-    void whatIsHandedOutCannotBeChanged() {
+    void returnedCollectionsAreUnmodifiable() {
         StartOptions options = DEFAULTS.tag("a").tag("b").metadata("k", "v");
         assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> options.tags().clear());
         assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(() -> options.metadata().clear());

@@ -30,7 +30,7 @@ class SuccessionTest {
     }
 
     @Test
-    void aNewcomerHasThePlaceOfTheEldestThatItIsToReplaceWhichGetsNothingMore() {
+    void joiningMemberTakesPlaceOfOldestMemberWhichGetsNoMoreChildren() {
         Member next = member("d", "2", 20);
         Member placed = next.withPlace(Succession.firstPlaceOf(next, List.of(A, B, C, next)));
         assertThat(places(A, B, C, placed)).containsExactly("b@b", "c@c", "d@a");
@@ -40,7 +40,7 @@ class SuccessionTest {
     }
 
     @Test
-    void whoeverLeavesFirstIsSucceededByTheOneThatWaitedForAnother() {
+    void waitingSuccessorSwitchesToMemberThatLeavesFirst() {
         Member heir = member("d", "2", 20).withPlace("a");
         Member leaving = C.withStatus(Member.Status.DRAINING);
         assertThat(places(A, B, leaving, heir)).containsExactly("a@a", "b@b", "d@c");
@@ -49,7 +49,7 @@ class SuccessionTest {
     }
 
     @Test
-    void whenANewcomerGivesUpTheOldOneTakesChildrenAgain() {
+    void oldMemberTakesChildrenAgainWhenSuccessorIsCordoned() {
         Member heir = member("d", "2", 20).withPlace("a");
         assertThat(places(A, B, heir.withStatus(Member.Status.CORDONED))).containsExactly("a@a", "b@b");
     }
@@ -63,7 +63,7 @@ class SuccessionTest {
     }
 
     @Test
-    void ofTwoThatMeetInOnePlaceTheYoungerOneGetsAnother() {
+    void youngerMemberGetsAnotherPlaceOnConflict() {
         Member one = member("d", "2", 20).withPlace("a");
         Member other = member("e", "2", 20).withPlace("a");
         assertThat(Succession.placeOf(one, List.of(one, other))).isEqualTo("a");
@@ -71,7 +71,7 @@ class SuccessionTest {
     }
 
     @Test
-    void whoseOwnPlaceIsTakenGetsANewOne() {
+    void memberGetsNewPlaceWhenItsOwnIsTaken() {
         Member heir = member("b", "2", 20).withPlace("c");
         Member last = member("c", "2", 20);
         assertThat(Succession.firstPlaceOf(last, List.of(heir, last))).isEqualTo("c#2");

@@ -5,13 +5,13 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Text that is not the same any more once it has travelled as UTF-8. */
+/** Tests the handling of text that would not survive a round trip through UTF-8. */
 class WellFormedTextTest {
 
     private static final String HALF = "\uD83D";
 
     @Test
-    void halfASurrogatePairIsRefusedInNames() {
+    void unpairedSurrogateIsRejectedInNames() {
         assertThatIllegalArgumentException().isThrownBy(() -> ChildKey.of("c" + HALF))
             .withMessage("child id: 'c?' (expected: text without unpaired surrogates)");
         assertThatIllegalArgumentException().isThrownBy(() -> ChildSpec.of("c", "type", null).tag(HALF))
@@ -22,13 +22,13 @@ class WellFormedTextTest {
     }
 
     @Test
-    void nulIsRefusedInNames() {
+    void nulIsRejectedInNames() {
         assertThatIllegalArgumentException().isThrownBy(() -> ChildKey.of("a\0b"))
             .withMessage("child id: 'a\\0b' (expected: text without the character NUL)");
     }
 
     @Test
-    void anErrorIsKeptAsItWillArrive() {
+    void truncatedErrorHasNoUnpairedSurrogate() {
         String cut = "x".repeat(Claim.MAX_ERROR_LENGTH - 1) + HALF + "\uDE00";
         Claim claim = new Claim(new MemberId("m"), 1, Role.ACTIVE, Claim.State.FAILED, 1, cut);
         assertThat(claim.error()).hasSize(Claim.MAX_ERROR_LENGTH).endsWith("x?");

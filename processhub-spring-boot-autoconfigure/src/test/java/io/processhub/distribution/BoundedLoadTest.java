@@ -26,33 +26,33 @@ class BoundedLoadTest {
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3, 10, 100 })
     void noMemberOwnsMoreThanATenthAboveTheAverage(int count) {
-        Crowd crowd = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS);
-        assertThat(crowd.shares().values())
+        Crowd context = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS);
+        assertThat(context.shares().values())
             .allSatisfy((share) -> assertThat(share.doubleValue()).isLessThanOrEqualTo(1.1 * SPECS.size() / count));
-        assertThat(crowd.owners()).hasSize(SPECS.size()).allSatisfy((key, owners) -> assertThat(owners).hasSize(1));
+        assertThat(context.owners()).hasSize(SPECS.size()).allSatisfy((key, owners) -> assertThat(owners).hasSize(1));
     }
 
     @ParameterizedTest
     @CsvSource({ "3, 10", "7, 5", "10, 11", "4, 1" })
     void withFewChildrenTheBoundIsTheNextWholeNumberAboveTheAverage(int count, int children) {
-        Crowd crowd = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS.subList(0, children));
-        assertThat(Collections.max(crowd.shares().values()))
+        Crowd context = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS.subList(0, children));
+        assertThat(Collections.max(context.shares().values()))
             .isLessThanOrEqualTo((long) Math.ceil((double) children / count));
     }
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3, 9, 30 })
-    void aJoinMovesAtMostItsShareAndOnlyToTheNewcomer(int before) {
+    void joinMovesAtMostFairShareAndOnlyToJoiningMember(int before) {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd crowd = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
-        Map<ChildKey, List<Member>> old = crowd.owners();
+        Crowd context = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
+        Map<ChildKey, List<Member>> old = context.owners();
         List<Member> joined = Crowd.members(before + 1);
-        long moved = crowd.change(strategy, joined);
+        long moved = context.change(strategy, joined);
         assertThat(moved).isBetween(1L, (long) (1.15 * SPECS.size() / (before + 1)));
-        Map<Member, Long> shares = crowd.shares();
+        Map<Member, Long> shares = context.shares();
         assertThat(Collections.max(shares.values()))
             .isLessThanOrEqualTo((long) (1.1 * SPECS.size() / (before + 1)) + 1);
-        assertThat(crowd.owners()).allSatisfy(
+        assertThat(context.owners()).allSatisfy(
                 (key, owners) -> assertThat(owners).isIn(old.getOrDefault(key, List.of()), List.of(joined.getLast())));
     }
 
@@ -60,28 +60,28 @@ class BoundedLoadTest {
     @ValueSource(ints = { 2, 3, 10, 31 })
     void aLeaveMovesOnlyTheChildrenOfTheLeaver(int before) {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd crowd = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
-        long held = crowd.shares().getOrDefault(Crowd.members(before).getLast(), 0L);
-        assertThat(crowd.change(strategy, Crowd.members(before - 1))).isEqualTo(held);
-        assertThat(Collections.max(crowd.shares().values()))
+        Crowd context = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
+        long held = context.shares().getOrDefault(Crowd.members(before).getLast(), 0L);
+        assertThat(context.change(strategy, Crowd.members(before - 1))).isEqualTo(held);
+        assertThat(Collections.max(context.shares().values()))
             .isLessThanOrEqualTo((long) (1.1 * SPECS.size() / (before - 1)) + 1);
     }
 
     @Test
-    void childrenStartedLaterGoWhereThereIsRoomAndMoveNobody() {
+    void laterChildrenFillSpareCapacityAndMoveNoOthers() {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd crowd = new Crowd(Crowd.members(5), 1).start(strategy, SPECS.subList(0, 5000));
-        Map<ChildKey, List<Member>> old = crowd.owners();
+        Crowd context = new Crowd(Crowd.members(5), 1).start(strategy, SPECS.subList(0, 5000));
+        Map<ChildKey, List<Member>> old = context.owners();
         for (int i = 0; i < 50; i++) {
-            crowd.start(strategy, SPECS.subList(5000 + 10 * i, 5010 + 10 * i));
+            context.start(strategy, SPECS.subList(5000 + 10 * i, 5010 + 10 * i));
         }
-        assertThat(crowd.owners()).containsAllEntriesOf(old);
-        assertThat(Collections.max(crowd.shares().values())).isLessThanOrEqualTo((long) (1.1 * 5500 / 5));
-        assertThat(crowd.change(strategy, Crowd.members(5))).isZero();
+        assertThat(context.owners()).containsAllEntriesOf(old);
+        assertThat(Collections.max(context.shares().values())).isLessThanOrEqualTo((long) (1.1 * 5500 / 5));
+        assertThat(context.change(strategy, Crowd.members(5))).isZero();
     }
 
     @Test
-    void weightsGiveSharesAndBounds() {
+    void weightsDetermineSharesAndBounds() {
         List<Member> members = List.of(Crowd.member(1, 1, Map.of()), Crowd.member(2, 2, Map.of()),
                 Crowd.member(3, 1, Map.of()));
         Map<Member, Long> shares = new Crowd(members, 1).start(new BoundedLoad(), SPECS).shares();
@@ -92,12 +92,12 @@ class BoundedLoadTest {
     }
 
     @Test
-    void allMembersAgreeWhateverTheyWereAskedBeforeAndInWhateverOrder() {
-        Crowd crowd = new Crowd(Crowd.members(7), 2);
-        BoundedLoad experienced = new BoundedLoad();
-        experienced.owners(SPECS.subList(0, 100), Crowd.members(3), 1);
+    void ownersDoNotDependOnEarlierCallsOrInputOrder() {
+        Crowd context = new Crowd(Crowd.members(7), 2);
+        BoundedLoad reused = new BoundedLoad();
+        reused.owners(SPECS.subList(0, 100), Crowd.members(3), 1);
         List<ChildSpec> some = new ArrayList<>(SPECS.subList(0, 5000));
-        Map<ChildKey, List<Member>> owners = experienced.owners(some, crowd);
+        Map<ChildKey, List<Member>> owners = reused.owners(some, context);
         List<Member> members = new ArrayList<>(Crowd.members(7));
         Random random = new Random(Seeds.one());
         for (int i = 0; i < 3; i++) {
@@ -109,14 +109,14 @@ class BoundedLoadTest {
 
     @Test
     void copiesAreOnDistinctMembersAndBoundedTogether() {
-        Crowd crowd = new Crowd(Crowd.members(10), 3).start(new BoundedLoad(), SPECS);
-        assertThat(crowd.owners().values())
+        Crowd context = new Crowd(Crowd.members(10), 3).start(new BoundedLoad(), SPECS);
+        assertThat(context.owners().values())
             .allSatisfy((owners) -> assertThat(new HashSet<>(owners)).hasSize(3).hasSameSizeAs(owners));
-        assertThat(Collections.max(crowd.shares().values())).isLessThanOrEqualTo((long) (1.1 * 60_000 / 10));
+        assertThat(Collections.max(context.shares().values())).isLessThanOrEqualTo((long) (1.1 * 60_000 / 10));
     }
 
     @Test
-    void withFewerMembersThanCopiesEveryMemberIsAnOwnerAndWithoutMembersNobody() {
+    void everyMemberIsOwnerWhenThereAreFewerMembersThanCopies() {
         Crowd two = new Crowd(Crowd.members(2), 5).start(new BoundedLoad(), SPECS.subList(0, 100));
         assertThat(two.owners().values())
             .allSatisfy((owners) -> assertThat(owners).containsExactlyInAnyOrderElementsOf(Crowd.members(2)));
@@ -126,7 +126,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @ValueSource(doubles = { 0, -0.1, 10.5, Double.NaN })
-    void aBoundThatIsNoneIsRefused(double epsilon) {
+    void invalidEpsilonIsRejected(double epsilon) {
         assertThatIllegalArgumentException().isThrownBy(() -> new BoundedLoad(256, epsilon))
             .withMessage("epsilon: " + epsilon + " (expected: more than 0, at most 10)");
     }

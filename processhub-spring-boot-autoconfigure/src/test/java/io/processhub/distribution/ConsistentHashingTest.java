@@ -32,7 +32,7 @@ class ConsistentHashingTest {
         .toList();
 
     @Test
-    void theSameQuestionHasTheSameAnswerFromEveryInstance() {
+    void allInstancesReturnSameOwners() {
         List<Member> members = members(5);
         assertThat(new ConsistentHashing().owners(SPECS, members, 2))
             .isEqualTo(new ConsistentHashing().owners(SPECS, members, 2));
@@ -50,16 +50,16 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void whatAnInstanceWasAskedBeforeDoesNotMatter() {
-        ConsistentHashing experienced = new ConsistentHashing();
-        experienced.owners(SPECS, members(9), 1);
-        experienced.owners(SPECS, members(2), 1);
-        assertThat(experienced.owners(SPECS, members(4), 1))
+    void ownersDoNotDependOnEarlierCalls() {
+        ConsistentHashing reused = new ConsistentHashing();
+        reused.owners(SPECS, members(9), 1);
+        reused.owners(SPECS, members(2), 1);
+        assertThat(reused.owners(SPECS, members(4), 1))
             .isEqualTo(new ConsistentHashing().owners(SPECS, members(4), 1));
     }
 
     @Test
-    void aListOfMembersThatChangesAfterwardsIsNotMistakenForTheOldOne() {
+    void mutatedMemberListDoesNotReuseCachedRing() {
         ConsistentHashing hashing = new ConsistentHashing();
         List<Member> members = new ArrayList<>(members(2));
         hashing.owners(SPECS, members, 1);
@@ -77,7 +77,7 @@ class ConsistentHashingTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3, 4, 9, 19, 49 })
-    void aJoinMovesItsShareAndOnlyToTheNewcomer(int before) {
+    void joinMovesFairShareAndOnlyToJoiningMember(int before) {
         Map<ChildKey, Member> old = firstOwners(members(before));
         Map<ChildKey, Member> now = firstOwners(members(before + 1));
         List<ChildKey> moved = moved(old, now);
@@ -110,7 +110,7 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void weightsGiveShares() {
+    void weightsDetermineShares() {
         List<Member> members = List.of(weighted(1, 1), weighted(2, 2), weighted(3, 1));
         Map<Member, Long> shares = shares(members);
         double quarter = SPECS.size() / 4.0;
@@ -120,7 +120,7 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void whatPeopleSeeOfSharesFollowsTheWeightsToo() {
+    void reportedSharesFollowWeights() {
         List<Member> members = List.of(weighted(1, 1), weighted(2, 3));
         Map<MemberId, Double> shares = new ConsistentHashing(2000).shares(members);
         assertThat(shares.values().stream().mapToDouble(Double::doubleValue).sum()).isEqualTo(1, within(1e-9));
@@ -141,7 +141,7 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void ownersOfFewerCopiesAreThoseOfMoreCopiesCutShort() {
+    void ownersForFewerCopiesArePrefixOfOwnersForMore() {
         ConsistentHashing hashing = new ConsistentHashing();
         for (int copies = 1; copies < 5; copies++) {
             Map<ChildKey, List<Member>> fewer = hashing.owners(SPECS, members(5), copies);
@@ -159,7 +159,7 @@ class ConsistentHashingTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 3 })
-    void withoutMembersNobodyOwnsAnything(int copies) {
+    void childrenHaveNoOwnersWithoutMembers(int copies) {
         assertThat(new ConsistentHashing().owners(SPECS.subList(0, 10), List.of(), copies)).hasSize(10)
             .allSatisfy((key, owners) -> assertThat(owners).isEmpty());
     }
@@ -170,14 +170,14 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void answersStandInTheOrderOfTheQuestions() {
+    void resultPreservesOrderOfSpecs() {
         List<ChildSpec> specs = SPECS.subList(0, 1000).reversed();
         assertThat(new ConsistentHashing().owners(specs, members(3), 1).keySet())
             .containsExactlyElementsOf(specs.stream().map(ChildSpec::key).toList());
     }
 
     @Test
-    void aRestartedMemberFindsItsOldPlace() {
+    void restartedMemberOwnsSameChildren() {
         Member restarted = new Member(new MemberId("127.0.0.1:5702#another-boot"), "another-node", member(2).name());
         Map<ChildKey, Member> before = firstOwners(members(3));
         Map<ChildKey, Member> after = firstOwners(List.of(member(1), member(3), restarted));
@@ -185,7 +185,7 @@ class ConsistentHashingTest {
     }
 
     @Test
-    void membersOfOneNameAreToldApartByTheirBootIds() {
+    void membersWithSameNameAreDistinguishedByBootId() {
         Member first = new Member(new MemberId("host:1#a"), "node-a", "host:1");
         Member second = new Member(new MemberId("host:1#b"), "node-b", "host:1");
         assertThat(firstOwners(List.of(first, second))).isEqualTo(firstOwners(List.of(second, first)));
@@ -193,7 +193,7 @@ class ConsistentHashingTest {
 
     @ParameterizedTest
     @ValueSource(ints = { -1, 0, 10_001, Integer.MAX_VALUE })
-    void virtualNodesOutOfBoundsAreRefused(int virtualNodes) {
+    void virtualNodesOutOfBoundsAreRejected(int virtualNodes) {
         assertThatIllegalArgumentException().isThrownBy(() -> new ConsistentHashing(virtualNodes))
             .withMessage("virtual-nodes: " + virtualNodes + " (expected: 1 to 10,000)");
     }

@@ -15,7 +15,9 @@ import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
 
-/** Members with children, as a strategy sees them; the children run where it says. */
+/**
+ * A distribution context that assigns each child to the owners that a strategy selects.
+ */
 final class Crowd implements DistributionContext {
 
     private final int copies;
@@ -46,7 +48,7 @@ final class Crowd implements DistributionContext {
         return IntStream.range(0, count).mapToObj((i) -> ChildSpec.of("child-" + i, "worker", null)).toList();
     }
 
-    /** Starts children, then looks at all as after a change of the members. */
+    /** Add children and assign them to the owners that the strategy selects. */
     Crowd start(DistributionStrategy strategy, Collection<ChildSpec> specs) {
         Map<ChildKey, List<Member>> named = strategy.owners(specs, this);
         specs.forEach((spec) -> this.children.put(spec.key(), spec));
@@ -54,9 +56,7 @@ final class Crowd implements DistributionContext {
         return this;
     }
 
-    /**
-     * The members change, and every child goes where it belongs; answers how many moved.
-     */
+    /** Replace the members, reassign all children and return how many moved. */
     long change(DistributionStrategy strategy, List<Member> now) {
         this.members = now;
         Map<ChildKey, List<Member>> next = strategy.owners(this.children.values(), this);

@@ -25,22 +25,22 @@ class GuidedTest {
         return ChildSpec.of(id, "worker", null);
     }
 
-    private static String refusal(Guided guided, Crowd crowd, ChildSpec... specs) {
-        return guided.refusals(List.of(specs), crowd).getOrDefault(specs[0].key(), "none");
+    private static String refusal(Guided guided, Crowd context, ChildSpec... specs) {
+        return guided.refusals(List.of(specs), context).getOrDefault(specs[0].key(), "none");
     }
 
     @Test
     void aChildBelongsToTheMembersItIsBoundToAndJoinsMoveNothing() {
         Guided guided = new Guided(false);
-        Crowd crowd = new Crowd(MEMBERS, 2);
-        crowd.start(guided, List.of(bound("a", 3, 1), bound("b", 2, 4)));
-        assertThat(crowd.owners()).isEqualTo(Map.of(ChildKey.of("a"), List.of(MEMBERS.get(0), MEMBERS.get(2)),
+        Crowd context = new Crowd(MEMBERS, 2);
+        context.start(guided, List.of(bound("a", 3, 1), bound("b", 2, 4)));
+        assertThat(context.owners()).isEqualTo(Map.of(ChildKey.of("a"), List.of(MEMBERS.get(0), MEMBERS.get(2)),
                 ChildKey.of("b"), List.of(MEMBERS.get(1), MEMBERS.get(3))));
-        assertThat(crowd.change(guided, Crowd.members(9))).isZero();
+        assertThat(context.change(guided, Crowd.members(9))).isZero();
     }
 
     @Test
-    void whileItsMemberIsAwayAChildHasNoOwnerUnlessThereIsAFallback() {
+    void childHasNoOwnerWhileItsMemberIsAbsentUnlessFallbackIsEnabled() {
         List<Member> others = MEMBERS.subList(0, 2);
         ChildSpec spec = bound("a", 3);
         assertThat(new Guided(false).owners(List.of(spec), others, 1)).isEqualTo(Map.of(spec.key(), List.of()));
@@ -50,7 +50,7 @@ class GuidedTest {
     }
 
     @Test
-    void whatIsWrongWithAMappingIsSaidInOrder() {
+    void mappingErrorsAreReportedInOrderOfPrecedence() {
         Guided guided = new Guided(false);
         assertThat(refusal(guided, ONE_COPY, free("a"), free("b"))).startsWith("no mapping (expected:");
         assertThat(refusal(guided, ONE_COPY, free("a"), bound("b", 1))).startsWith("missing from the mapping");

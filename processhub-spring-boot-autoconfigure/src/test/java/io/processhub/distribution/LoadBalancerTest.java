@@ -23,26 +23,26 @@ class LoadBalancerTest {
     private static final List<Member> MEMBERS = Crowd.members(3);
 
     private static Crowd loaded() {
-        Crowd crowd = new Crowd(MEMBERS, 1);
-        crowd.load(MEMBERS.get(0), 0.8);
-        crowd.load(MEMBERS.get(1), 0.4);
-        return crowd;
+        Crowd context = new Crowd(MEMBERS, 1);
+        context.load(MEMBERS.get(0), 0.8);
+        context.load(MEMBERS.get(1), 0.4);
+        return context;
     }
 
     @Test
-    void newChildrenAreSplitInProportionToWhatMembersHaveLeft() {
-        Crowd crowd = loaded().start(new LoadBalancer(), SPECS);
+    void newChildrenAreSplitInProportionToSpareCapacity() {
+        Crowd context = loaded().start(new LoadBalancer(), SPECS);
         double unit = SPECS.size() / 1.8;
-        assertThat(crowd.share(MEMBERS.get(0)) / unit).isCloseTo(0.2, within(0.02));
-        assertThat(crowd.share(MEMBERS.get(1)) / unit).isCloseTo(0.6, within(0.02));
-        assertThat(crowd.share(MEMBERS.get(2)) / unit).isCloseTo(1.0, within(0.02));
+        assertThat(context.share(MEMBERS.get(0)) / unit).isCloseTo(0.2, within(0.02));
+        assertThat(context.share(MEMBERS.get(1)) / unit).isCloseTo(0.6, within(0.02));
+        assertThat(context.share(MEMBERS.get(2)) / unit).isCloseTo(1.0, within(0.02));
     }
 
     @Test
-    void evenTheBusiestMemberTakesATenth() {
-        Crowd crowd = new Crowd(MEMBERS, 1);
-        crowd.load(MEMBERS.get(0), 1);
-        double share = crowd.start(new LoadBalancer(), SPECS).shares().getOrDefault(MEMBERS.get(0), 0L);
+    void fullyLoadedMemberRetainsTenthOfItsWeight() {
+        Crowd context = new Crowd(MEMBERS, 1);
+        context.load(MEMBERS.get(0), 1);
+        double share = context.start(new LoadBalancer(), SPECS).shares().getOrDefault(MEMBERS.get(0), 0L);
         assertThat(share / SPECS.size()).isCloseTo(0.1 / 2.1, within(0.01));
     }
 
@@ -50,12 +50,12 @@ class LoadBalancerTest {
     void weightsCountToo() {
         List<Member> members = List.of(Crowd.member(1, 1, Map.of()), Crowd.member(2, 2, Map.of()),
                 Crowd.member(3, 1, Map.of()));
-        Crowd crowd = new Crowd(members, 1).start(new LoadBalancer(), SPECS);
-        assertThat(crowd.share(members.get(1)) / (SPECS.size() / 4.0)).isCloseTo(2, within(0.1));
+        Crowd context = new Crowd(members, 1).start(new LoadBalancer(), SPECS);
+        assertThat(context.share(members.get(1)) / (SPECS.size() / 4.0)).isCloseTo(2, within(0.1));
     }
 
     @Test
-    void membersThatKnowTheSameLoadsAgreeAndATenthMoreMovesLittle() {
+    void equalLoadsGiveEqualOwnersAndSmallLoadChangeAffectsFewChildren() {
         Map<ChildKey, List<Member>> mine = new LoadBalancer().owners(SPECS, loaded());
         assertThat(new LoadBalancer().owners(SPECS.subList(7, 90), loaded()))
             .allSatisfy((key, owners) -> assertThat(owners).isEqualTo(mine.get(key)));
@@ -70,41 +70,41 @@ class LoadBalancerTest {
     }
 
     @Test
-    void whatIsHeldStaysAndAJoinMovesNothing() {
+    void runningChildrenDoNotMoveOnJoin() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd crowd = loaded().start(strategy, SPECS);
-        crowd.load(MEMBERS.get(0), 0.1);
-        assertThat(crowd.change(strategy, Crowd.members(5))).isZero();
+        Crowd context = loaded().start(strategy, SPECS);
+        context.load(MEMBERS.get(0), 0.1);
+        assertThat(context.change(strategy, Crowd.members(5))).isZero();
     }
 
     @Test
     void aLeaveMovesTheChildrenOfTheLeaverOnly() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd crowd = loaded().start(strategy, SPECS);
-        long held = crowd.share(MEMBERS.get(2));
-        assertThat(crowd.change(strategy, MEMBERS.subList(0, 2))).isEqualTo(held);
-        assertThat(crowd.owners().values()).allSatisfy((owners) -> assertThat(owners).hasSize(1));
+        Crowd context = loaded().start(strategy, SPECS);
+        long held = context.share(MEMBERS.get(2));
+        assertThat(context.change(strategy, MEMBERS.subList(0, 2))).isEqualTo(held);
+        assertThat(context.owners().values()).allSatisfy((owners) -> assertThat(owners).hasSize(1));
     }
 
     @Test
-    void aJoinMovesAShareToTheNewcomerIfItIsTo() {
+    void joinMovesShareToJoiningMemberIfEnabled() {
         LoadBalancer strategy = new LoadBalancer(LoadBalancer.DEFAULT_SAMPLING, true);
-        Crowd crowd = new Crowd(MEMBERS, 1).start(strategy, SPECS);
-        assertThat(crowd.change(strategy, Crowd.members(4))).isBetween(SPECS.size() / 5L,
+        Crowd context = new Crowd(MEMBERS, 1).start(strategy, SPECS);
+        assertThat(context.change(strategy, Crowd.members(4))).isBetween(SPECS.size() / 5L,
                 (long) (1.15 * SPECS.size() / 4));
-        Member newcomer = Crowd.members(4).getLast();
-        assertThat(crowd.share(newcomer)).isGreaterThan(SPECS.size() / 5L);
+        Member joiner = Crowd.members(4).getLast();
+        assertThat(context.share(joiner)).isGreaterThan(SPECS.size() / 5L);
     }
 
     @Test
     void copiesAreOnDistinctMembersAndStayTogetherWithTheirHolders() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd crowd = new Crowd(MEMBERS, 2).start(strategy, SPECS.subList(0, 1000));
-        assertThat(crowd.owners().values())
+        Crowd context = new Crowd(MEMBERS, 2).start(strategy, SPECS.subList(0, 1000));
+        assertThat(context.owners().values())
             .allSatisfy((owners) -> assertThat(owners).doesNotHaveDuplicates().hasSize(2));
-        Map<ChildKey, List<Member>> before = crowd.owners();
-        crowd.change(strategy, MEMBERS.subList(0, 2));
-        assertThat(crowd.owners()).allSatisfy((key, owners) -> assertThat(owners).containsAll(
+        Map<ChildKey, List<Member>> before = context.owners();
+        context.change(strategy, MEMBERS.subList(0, 2));
+        assertThat(context.owners()).allSatisfy((key, owners) -> assertThat(owners).containsAll(
                 before.getOrDefault(key, List.of()).stream().filter((member) -> member != MEMBERS.get(2)).toList()));
     }
 
@@ -122,7 +122,7 @@ class LoadBalancerTest {
 
     @ParameterizedTest
     @ValueSource(doubles = { 0, -1, 1.1, Double.NaN })
-    void aDecayThatIsNoneIsRefused(double decay) {
+    void invalidDecayFactorIsRejected(double decay) {
         assertThatIllegalArgumentException().isThrownBy(() -> new LoadSampling(Duration.ofSeconds(1), 1, decay))
             .withMessage("weight-decay-factor: " + decay + " (expected: more than 0, at most 1)");
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Every built-in strategy that chooses honours what specs require of members. */
+/** Tests that the built-in strategies that select members respect required labels. */
 class RequiredLabelsTest {
 
     private static final List<Member> MEMBERS = List.of(Crowd.member(1, 1, Map.of("zone", "a", "disk", "ssd")),
@@ -36,27 +36,27 @@ class RequiredLabelsTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void childrenGoOnlyToMembersWithTheLabelsTheyRequire(DistributionStrategy strategy) {
-        Crowd crowd = new Crowd(MEMBERS, 1).start(strategy, specs(1000, Map.of("zone", "a")));
-        assertThat(crowd.share(MEMBERS.get(0))).isPositive();
-        assertThat(crowd.share(MEMBERS.get(2))).isPositive();
-        assertThat(crowd.share(MEMBERS.get(0)) + crowd.share(MEMBERS.get(2))).isEqualTo(1000);
+        Crowd context = new Crowd(MEMBERS, 1).start(strategy, specs(1000, Map.of("zone", "a")));
+        assertThat(context.share(MEMBERS.get(0))).isPositive();
+        assertThat(context.share(MEMBERS.get(2))).isPositive();
+        assertThat(context.share(MEMBERS.get(0)) + context.share(MEMBERS.get(2))).isEqualTo(1000);
         Crowd both = new Crowd(MEMBERS, 1).start(strategy, specs(100, Map.of("zone", "a", "disk", "ssd")));
         assertThat(both.share(MEMBERS.get(0))).isEqualTo(100);
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void aStartThatNoMemberCanServeIsRefused(DistributionStrategy strategy) {
-        Crowd crowd = new Crowd(MEMBERS, 1);
+    void startIsRejectedIfNoMemberHasRequiredLabels(DistributionStrategy strategy) {
+        Crowd context = new Crowd(MEMBERS, 1);
         List<ChildSpec> nowhere = specs(1, Map.of("zone", "c"));
-        assertThat(strategy.refusals(nowhere, crowd).values()).containsExactly("no member has the labels {zone=c}");
-        assertThat(strategy.owners(nowhere, crowd).values()).containsExactly(List.of());
-        assertThat(strategy.refusals(specs(1, Map.of("zone", "b")), crowd)).isEmpty();
+        assertThat(strategy.refusals(nowhere, context).values()).containsExactly("no member has the labels {zone=c}");
+        assertThat(strategy.owners(nowhere, context).values()).containsExactly(List.of());
+        assertThat(strategy.refusals(specs(1, Map.of("zone", "b")), context)).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
-    void aStartThatIsBoundToMembersIsRefusedAndNotRunElsewhere(DistributionStrategy strategy) {
+    void boundChildIsRejectedRatherThanRunElsewhere(DistributionStrategy strategy) {
         ChildSpec bound = Crowd.specs(1).getFirst().boundTo(List.of("127.0.0.1:5701"));
         assertThat(strategy.refusals(List.of(bound), new Crowd(MEMBERS, 1)).values())
             .containsExactly("bound to [127.0.0.1:5701], which the distribution strategy does not support"

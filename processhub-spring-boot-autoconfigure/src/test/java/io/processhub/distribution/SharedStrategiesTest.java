@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One strategy asked by hubs and by people who plan, at the same time. */
+/**
+ * Tests concurrent use of one strategy instance, as by hubs and by operators who request
+ * plans.
+ */
 class SharedStrategiesTest {
 
     private static final List<ChildSpec> SPECS = IntStream.range(0, 40)
@@ -31,7 +34,7 @@ class SharedStrategiesTest {
                 LoadBalancer::new);
     }
 
-    private static Crowd crowd(int count) {
+    private static Crowd context(int count) {
         return new Crowd(IntStream.rangeClosed(1, count)
             .mapToObj((number) -> Crowd.member(number, 1, Map.of("zone", (number % 2 == 0) ? "a" : "b")))
             .toList(), 1);
@@ -39,21 +42,21 @@ class SharedStrategiesTest {
 
     @ParameterizedTest
     @MethodSource("builtIn")
-    void everyoneGetsTheOwnersOfTheMembersHeAskedFor(Supplier<DistributionStrategy> kind) {
+    void concurrentCallersGetOwnersForTheirOwnMembers(Supplier<DistributionStrategy> kind) {
         DistributionStrategy shared = kind.get();
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
-            List<CompletableFuture<Void>> askers = IntStream.range(2, 6)
-                .mapToObj((count) -> CompletableFuture.runAsync(() -> askOften(shared, kind.get(), crowd(count)),
+            List<CompletableFuture<Void>> callers = IntStream.range(2, 6)
+                .mapToObj((count) -> CompletableFuture.runAsync(() -> callRepeatedly(shared, kind.get(), context(count)),
                         threads))
                 .toList();
-            askers.forEach(CompletableFuture::join);
+            callers.forEach(CompletableFuture::join);
         }
     }
 
-    private static void askOften(DistributionStrategy shared, DistributionStrategy own, Crowd crowd) {
-        Map<ChildKey, List<Member>> expected = own.owners(SPECS, crowd);
+    private static void callRepeatedly(DistributionStrategy shared, DistributionStrategy own, Crowd context) {
+        Map<ChildKey, List<Member>> expected = own.owners(SPECS, context);
         for (int i = 0; i < 500; i++) {
-            assertThat(shared.owners(SPECS, crowd)).isEqualTo(expected);
+            assertThat(shared.owners(SPECS, context)).isEqualTo(expected);
         }
     }
 

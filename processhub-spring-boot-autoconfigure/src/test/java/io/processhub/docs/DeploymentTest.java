@@ -35,11 +35,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What the files in {@code docs/deploy} say fits together, and the hub understands it.
+ * Checks that the files in {@code docs/deploy} are consistent and that the hub accepts
+ * their settings.
  */
 class DeploymentTest {
 
-    /** What follows the handover of children: calls, the web server, Hazelcast. */
+    /**
+     * The shutdown time needed after the handover of children, for calls, the web server
+     * and Hazelcast.
+     */
     private static final Duration AFTER_THE_HUB = Duration.ofSeconds(6 + 15 + 30);
 
     static final TypeReference<Map<String, Object>> VARIABLES = new TypeReference<>() {
@@ -83,9 +87,9 @@ class DeploymentTest {
             .isEqualTo("metadata.name");
     }
 
-    /** Of three members two are gone for good. */
+    /** Simulates the permanent loss of two of the three members. */
     @Test
-    void anApplicationStartsWithThemAndOperatorsCanHelpIt() throws Exception {
+    void applicationStartsWithKubernetesSettingsAndOperatorCanResetClusterSize() throws Exception {
         List<String> here = List.of("POD_IP=127.0.0.1", "POD_NAME=feeds-0", "server.port=0", "management.server.port=0",
                 "processhub.cluster.join.mode=single");
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Feeds.class)
@@ -98,7 +102,7 @@ class DeploymentTest {
             assertThat(status(requests + this.pod.at("/containers/0/livenessProbe/httpGet/path").asString(), null))
                 .isEqualTo(200);
             String ready = requests + this.pod.at("/containers/0/readinessProbe/httpGet/path").asString();
-            assertThat(status(ready, null)).as("it has no quorum").isEqualTo(503);
+            assertThat(status(ready, null)).as("not ready without quorum").isEqualTo(503);
             assertThat(documentedCommands()).isNotEmpty()
                 .allSatisfy((path) -> assertThat(status(management + path, null)).as(path).isEqualTo(200));
             assertThat(status(management + "/actuator/processhub/default/reset-cluster-size", "{\"members\": 1}"))
@@ -108,7 +112,10 @@ class DeploymentTest {
         }
     }
 
-    /** Paths that operators ask through a tunnel. */
+    /**
+     * Return the paths that the manual tells operators to request through a forwarded
+     * port.
+     */
     private static List<String> documentedCommands() {
         return Pattern.compile("^curl localhost:8081(\\S+)", Pattern.MULTILINE)
             .matcher(Snippet.read(Snippet.ROOT.resolve("docs/deployment.md")))
@@ -139,7 +146,7 @@ class DeploymentTest {
     }
 
     @Test
-    void membersAndNobodyElseReachTheirPort() {
+    void onlyMembersCanReachClusterPort() {
         JsonNode rule = manifest("NetworkPolicy", "feeds").at("/spec/ingress/1");
         assertThat(List.of(rule.at("/ports/0/port"), this.pod.at("/containers/0/ports/1/containerPort"),
                 manifest("Service", "feeds-members").at("/spec/ports/0/port")))
@@ -160,7 +167,7 @@ class DeploymentTest {
     }
 
     @Test
-    void aMemberWithoutMemoryEnds() {
+    void memberExitsOnOutOfMemoryError() {
         assertThat(List.of(this.pod.at("/containers/0/env").toString(),
                 documents("compose.yaml").getFirst().at("/x-member/command").asString()))
             .allSatisfy((options) -> assertThat(options).contains("-XX:+ExitOnOutOfMemoryError"));
@@ -182,7 +189,7 @@ class DeploymentTest {
         });
     }
 
-    /** Settings as they come from variables of the environment. */
+    /** Bind the hub's properties from environment variables. */
     private static ProcessHubProperties hub(Map<String, Object> variables) {
         return new Binder(ConfigurationPropertySources.from(new SystemEnvironmentPropertySource(
                 StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables)))

@@ -8,10 +8,13 @@ import java.util.Map;
 
 import tools.jackson.databind.JsonNode;
 
-/** Finds what Kubernetes or Compose would refuse, by {@code deployment-types.txt}. */
+/**
+ * Validates Kubernetes and Compose files against the schema in {@code
+ * deployment-types.txt}.
+ */
 final class DeploymentTypes {
 
-    /** For each type its fields, with their types. */
+    /** The field names and field types of each type. */
     private final Map<String, Map<String, String>> types = new LinkedHashMap<>();
 
     DeploymentTypes() {
@@ -28,7 +31,7 @@ final class DeploymentTypes {
         });
     }
 
-    /** What is wrong with a value of a type, each with its place. */
+    /** Return the schema violations of a value, each with its path. */
     List<String> faults(String type, JsonNode value) {
         List<String> faults = new ArrayList<>();
         check(type, value, type, faults);

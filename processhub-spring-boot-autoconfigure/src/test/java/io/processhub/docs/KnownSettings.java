@@ -23,18 +23,20 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Finds settings that nothing would read. Those of a hub are bound as the hub binds them;
- * of all others, the metadata of the libraries says which there are.
+ * Detects unknown properties. Hub properties are bound in the same way as at runtime. All
+ * others are looked up in the configuration metadata of the libraries.
  */
 final class KnownSettings {
 
     private static final Pattern HUB = Pattern.compile("(processhub\\.hubs\\.[^.]+)\\..*");
 
-    /** Bound elsewhere: to the arguments of a child, to the hubs one by one. */
+    /**
+     * Properties that are bound separately, such as child arguments and per-hub settings.
+     */
     private static final Pattern ELSEWHERE = Pattern
         .compile("(.*\\.children\\[\\d+]\\.args|processhub\\.(hubs|primary|routing))\\b.*");
 
-    /** Names of all properties, with their types. */
+    /** The type of each known property, by name. */
     private static final Map<String, String> METADATA = metadata();
 
     private KnownSettings() {
@@ -71,7 +73,7 @@ final class KnownSettings {
             .forEach((hub) -> bind(hub, settings));
     }
 
-    /** Variables of the environment have names without dashes. */
+    /** Check environment variables, whose names omit the dashes of the property names. */
     static void checkVariables(Map<String, Object> variables) {
         assertThat(variables.keySet()).allSatisfy((name) -> assertThat(isVariable(name)).as(name).isTrue());
     }
@@ -82,7 +84,9 @@ final class KnownSettings {
             .anyMatch((property) -> name.equals(property.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT)));
     }
 
-    /** What the binding itself does not find is below a map, or in a list. */
+    /**
+     * Return whether the name is a known property, or an entry of a map or list property.
+     */
     private static boolean isKnown(String name) {
         return METADATA.entrySet()
             .stream()

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Links from one document to another, or to a part of it, lead there. */
+/** Checks that the relative links and anchors in the documentation resolve. */
 class LinksTest {
 
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]*))?\\)");
@@ -25,19 +25,19 @@ class LinksTest {
 
     @ParameterizedTest
     @MethodSource("documents")
-    void everyLinkLeadsSomewhere(Path document) {
+    void everyLinkResolves(Path document) {
         assertThat(LINK.matcher(Snippet.read(document))
             .results()
-            .filter((link) -> !leadsSomewhere(document, link))
+            .filter((link) -> !resolves(document, link))
             .map(MatchResult::group)).isEmpty();
     }
 
-    private static boolean leadsSomewhere(Path document, MatchResult link) {
+    private static boolean resolves(Path document, MatchResult link) {
         Path target = link.group(1).isEmpty() ? document : document.resolveSibling(link.group(1));
         return Files.exists(target) && (link.group(2) == null || anchors(target).contains(link.group(2)));
     }
 
-    /** As GitHub makes them of headings. */
+    /** Return the anchors that GitHub generates from the headings. */
     private static List<String> anchors(Path document) {
         return HEADING.matcher(Snippet.read(document))
             .results()

@@ -13,7 +13,8 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Kubernetes and Compose take the files in {@code docs/deploy}: what they name is there.
+ * Checks that the files in {@code docs/deploy} are valid for Kubernetes and Compose and
+ * that their references resolve.
  */
 class ManifestTest {
 
@@ -24,7 +25,7 @@ class ManifestTest {
     private final JsonNode container = this.pod.at("/spec/containers/0");
 
     @Test
-    void allFieldsAreOnesThatTheyKnow() {
+    void allFieldsMatchSchema() {
         DeploymentTypes types = new DeploymentTypes();
         assertThat(this.manifests).isNotEmpty()
             .allSatisfy((manifest) -> assertThat(types.faults(manifest.path("kind").asString(), manifest)).isEmpty());
@@ -32,7 +33,7 @@ class ManifestTest {
     }
 
     @Test
-    void whatIsMisspeltIsFound() {
+    void schemaViolationsAreDetected() {
         JsonNode wrong = JsonMapper.shared()
             .readTree(
                     """
@@ -45,7 +46,7 @@ class ManifestTest {
     }
 
     @Test
-    void portsVolumesAndConfigurationsAreThere() {
+    void referencedPortsVolumesAndConfigMapsExist() {
         Set<String> ports = names(this.container.path("ports"));
         assertThat(Stream.of("startupProbe", "livenessProbe", "readinessProbe")
             .map((probe) -> this.container.at("/" + probe + "/httpGet/port").asString())).isSubsetOf(ports);
@@ -66,7 +67,7 @@ class ManifestTest {
     }
 
     @Test
-    void allSelectorsMeanTheMembers() {
+    void allSelectorsMatchMemberPods() {
         List<JsonNode> selected = new ArrayList<>();
         this.manifests.forEach((manifest) -> {
             selected.addAll(manifest.findValues("matchLabels"));
@@ -78,7 +79,7 @@ class ManifestTest {
     }
 
     @Test
-    void composeSetsOnlyWhatIsRead() {
+    void composeSetsOnlyKnownVariables() {
         DeploymentTest.documents("compose.yaml")
             .getFirst()
             .path("services")

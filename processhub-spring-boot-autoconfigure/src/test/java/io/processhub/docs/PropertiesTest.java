@@ -19,15 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Writes {@code docs/properties.md} from the metadata that the compiler makes of the
- * properties, as the build formats sources: at home it is written anew, with {@code CI}
- * set it must be up to date.
+ * Generates {@code docs/properties.md} from the configuration metadata. As with source
+ * formatting, a local build rewrites the file, and a build with {@code CI} set requires
+ * it to be up to date.
  */
 class PropertiesTest {
 
     private static final Path PAGE = Snippet.ROOT.resolve("docs").resolve("properties.md");
 
-    /** What belongs to the hub itself comes first. */
+    /** Sorts the {@code processhub} groups first. */
     private static final Comparator<String> ORDER = Comparator.comparing((String group) -> !group.startsWith("process"))
         .thenComparing(Comparator.naturalOrder());
 
@@ -41,7 +41,7 @@ class PropertiesTest {
             """;
 
     @Test
-    void thePageIsWhatTheMetadataSay() throws IOException {
+    void pageMatchesMetadata() throws IOException {
         String page = page();
         if (System.getenv("CI") == null) {
             Files.writeString(PAGE, page);
@@ -74,7 +74,10 @@ class PropertiesTest {
             .collect(Collectors.joining());
     }
 
-    /** A strategy with its options, a part of the cluster, or what stands by itself. */
+    /**
+     * Return the section for a property: the first two name elements for nested {@code
+     * processhub} properties, otherwise the first.
+     */
     private static String group(String name) {
         String[] elements = name.split("\\.");
         return (elements.length > 2 && elements[0].equals("processhub")) ? elements[0] + '.' + elements[1]

@@ -15,7 +15,7 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
-/** Settings that documents show exist, and have values that they can have. */
+/** Checks that the properties shown in the documentation exist and have valid values. */
 class SettingsTest {
 
     static List<Named<Snippet>> yaml() {
@@ -24,11 +24,11 @@ class SettingsTest {
 
     @ParameterizedTest
     @MethodSource("yaml")
-    void areKnownAndBind(Snippet snippet) throws IOException {
+    void documentedPropertiesAreKnownAndBind(Snippet snippet) throws IOException {
         KnownSettings.check(settings(snippet.text()));
     }
 
-    /** Settings of a configuration file, by their names. */
+    /** Parse YAML into a map of property names to values. */
     static Map<String, Object> settings(String yaml) throws IOException {
         return new YamlPropertySourceLoader()
             .load("document", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))

@@ -11,11 +11,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 
 /**
- * A block of code in a document.
- *
- * @param place document and line
- * @param language what stands behind its first three backticks
- * @param text what it shows
+ * A fenced code block in a document.
+ * @param place the document and line number
+ * @param language the language after the opening fence
+ * @param text the content of the block
  */
 record Snippet(String place, String language, String text) {
 
@@ -23,7 +22,7 @@ record Snippet(String place, String language, String text) {
 
     private static final Pattern BLOCK = Pattern.compile("^```(\\S*)\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
 
-    /** Every document for users and contributors. */
+    /** Return all documents for users and contributors. */
     static List<Path> documents() {
         try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
             return Stream
@@ -49,7 +48,7 @@ record Snippet(String place, String language, String text) {
         return documents().stream().flatMap(Snippet::in);
     }
 
-    /** All of a language, each named by its place. */
+    /** Return all snippets in the given language, named by their location. */
     static List<Named<Snippet>> all(String language) {
         return all().filter((snippet) -> snippet.language.equals(language))
             .map((snippet) -> Named.of(snippet.place, snippet))

@@ -15,9 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What documents show of code is part of a source that the build compiles: write it there
- * first, for example in {@code io.processhub.examples}, then copy the part that matters.
- * Line breaks and comments may differ, and a line of {@code …} leaves something out.
+ * Checks that every code snippet in the documentation is part of a source file that the
+ * build compiles. Write the code first, for example in {@code io.processhub.examples},
+ * and then copy the relevant part. Whitespace and line comments may differ, and a line
+ * containing only {@code …} marks an omission.
  */
 class SnippetsTest {
 
@@ -25,7 +26,7 @@ class SnippetsTest {
 
     private static final Pattern LEFT_OUT = Pattern.compile("^\\s*…\\s*$", Pattern.MULTILINE);
 
-    /** All but that of the application itself. */
+    /** Matches every version except that of the example application. */
     private static final Pattern VERSION = Pattern.compile("version>(?!1\\.0<)([\\w.-]+)</");
 
     private static final List<String> LANGUAGES = List.of("java", "sql", "yaml", "xml", "bash", "text", "mermaid");
@@ -53,9 +54,9 @@ class SnippetsTest {
 
     @ParameterizedTest
     @MethodSource("code")
-    void isPartOfASource(Snippet snippet) {
+    void snippetIsPartOfSourceFile(Snippet snippet) {
         List<String> parts = LEFT_OUT.splitAsStream(snippet.text()).map(SnippetsTest::essence).toList();
-        assertThat(SOURCES).as("sources, of which one has this in it: %s", snippet.text())
+        assertThat(SOURCES).as("a source file that contains: %s", snippet.text())
             .anyMatch((source) -> contains(source, parts));
     }
 
@@ -71,9 +72,9 @@ class SnippetsTest {
         return true;
     }
 
-    /** Those of a new application are those that the build uses. */
+    /** The versions in the documented POM snippets must be those that the build uses. */
     @Test
-    void versionsAreThoseOfTheBuild() {
+    void documentedVersionsMatchBuild() {
         String build = Snippet.read(Snippet.ROOT.resolve("pom.xml"));
         assertThat(Snippet.all()
             .filter((snippet) -> snippet.language().equals("xml"))
@@ -82,9 +83,9 @@ class SnippetsTest {
             .allSatisfy((version) -> assertThat(build).contains(">" + version + "<"));
     }
 
-    /** One without a language would be checked by nobody. */
+    /** A snippet without a known language would escape all checks. */
     @Test
-    void everySnippetSaysWhatItIs() {
+    void everySnippetDeclaresKnownLanguage() {
         assertThat(Snippet.all().filter((snippet) -> !LANGUAGES.contains(snippet.language())).map(Snippet::place))
             .isEmpty();
     }

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.event.EventListener;
 
-/** What applications say to a hub, and hear of it. */
+/** Examples of calling a hub and listening to its events. */
 class Calls {
 
     private static final Logger log = LoggerFactory.getLogger(Calls.class);
@@ -50,7 +50,7 @@ class Calls {
 
     @EventListener
     void on(ProcessHubEvent.ChildTakenOver event) {
-        log.info("{} runs here now, under epoch {}", event.key(), event.epoch());
+        log.info("Took over child {} with epoch {}", event.key(), event.epoch());
     }
 
     interface PriceFeedApi {

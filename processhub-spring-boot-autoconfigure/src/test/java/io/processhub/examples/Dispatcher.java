@@ -7,7 +7,7 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.Role;
 
-/** One of several replicas, of which one does the work. */
+/** A replicated child that works only while it is the active replica. */
 @HubProcess("dispatcher")
 abstract class Dispatcher implements ChildProcess<Void> {
 

@@ -4,7 +4,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.Handover;
 
-/** A child that goes on where it was. */
+/** A child that resumes from its last checkpoint. */
 class OrderReader implements ChildProcess<Void>, Handover<OrderReader.Position> {
 
     record Position(long sequence) {

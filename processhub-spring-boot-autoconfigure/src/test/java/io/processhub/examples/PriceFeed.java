@@ -6,7 +6,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-/** The child of the README. */
+/** The example child from the README. */
 @HubProcess("price-feed")
 class PriceFeed implements ChildProcess<PriceFeed.Args> {
 

@@ -8,7 +8,7 @@ import io.processhub.HubProcess;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** A child that is a function. */
+/** Defines a child type as a lambda. */
 @Configuration(proxyBeanMethods = false)
 class Reminders {
 

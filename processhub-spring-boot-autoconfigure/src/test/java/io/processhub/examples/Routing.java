@@ -3,7 +3,7 @@ package io.processhub.examples;
 import io.processhub.cloud.ChildRoutingSupplier;
 import org.springframework.web.client.RestClient;
 
-/** A request to the member that runs a child. */
+/** Routes an HTTP request to the member that runs a child. */
 class Routing {
 
     String quotes(RestClient restClient) {

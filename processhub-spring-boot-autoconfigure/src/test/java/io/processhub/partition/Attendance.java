@@ -7,7 +7,10 @@ import java.util.Optional;
 
 import io.processhub.PartitionToleranceStrategy;
 
-/** Who comes and goes over time, as one side sees it, and what a strategy says to it. */
+/**
+ * Simulates membership changes as one side of a partition sees them, and evaluates a
+ * strategy's quorum.
+ */
 final class Attendance {
 
     private final PartitionToleranceStrategy strategy;
@@ -23,7 +26,10 @@ final class Attendance {
         this.present = present;
     }
 
-    /** Newcomers take the places of those who are remembered for no limited time. */
+    /**
+     * Add members. If the strategy remembers lost members indefinitely, the new members
+     * replace them.
+     */
     Attendance joins(int members) {
         this.present += members;
         if (this.strategy.memory().isEmpty()) {
@@ -32,7 +38,7 @@ final class Attendance {
         return this;
     }
 
-    /** Members are gone without a goodbye: crashed, or on the other side. */
+    /** Remove members that crashed or became unreachable. */
     Attendance loses(int members) {
         this.present -= members;
         for (int i = 0; i < members; i++) {
@@ -41,7 +47,7 @@ final class Attendance {
         return this;
     }
 
-    /** Members leave in order. */
+    /** Remove members that left gracefully. */
     Attendance drains(int members) {
         this.present -= members;
         return this;
@@ -52,7 +58,7 @@ final class Attendance {
         return this;
     }
 
-    /** Members that count. */
+    /** Return the number of members that count toward the cluster size. */
     int members() {
         Optional<Duration> memory = this.strategy.memory();
         return this.present + (int) this.losses.stream()

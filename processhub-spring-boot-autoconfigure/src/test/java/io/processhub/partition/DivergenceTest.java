@@ -9,7 +9,7 @@ class DivergenceTest {
 
     @ParameterizedTest(name = "{0} → all sides")
     @ValueSource(strings = { "{A}", "{A} | {B}", "{A,C,E} | {B,D}", "{A} | {B} | {C}" })
-    void everySideRunsOn(String picture) {
+    void everySideKeepsRunning(String picture) {
         assertThat(Splits.winners(picture, new Divergence())).isEqualTo(picture);
     }
 

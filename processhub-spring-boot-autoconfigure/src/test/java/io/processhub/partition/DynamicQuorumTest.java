@@ -29,7 +29,7 @@ class DynamicQuorumTest {
             100; {A,B,C,D} | {E};           none
             100; {A,B,C,D,E};               {A,B,C,D,E}
             """)
-    void theSideWithItsShareRunsOn(int percent, String picture, String winners) {
+    void sideWithRequiredPercentageHasQuorum(int percent, String picture, String winners) {
         assertThat(Splits.winners(picture, new DynamicQuorum(percent, THRESHOLD))).isEqualTo(winners);
     }
 
@@ -45,7 +45,7 @@ class DynamicQuorumTest {
     }
 
     @Test
-    void eightyPercentOfTenMembersBearTheLossOfTwo() {
+    void eightyPercentOfTenMembersToleratesLossOfTwo() {
         Attendance members = new Attendance(new DynamicQuorum(80, Duration.ofSeconds(3600)), 6);
         assertThat(members.hasQuorum()).isTrue();
         assertThat(members.joins(4).hasQuorum()).isTrue();
@@ -55,7 +55,7 @@ class DynamicQuorumTest {
     }
 
     @Test
-    void theLostAreForgottenAfterTheThresholdAndNotBefore() {
+    void lostMembersCountUntilThresholdElapses() {
         Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(3);
         assertThat(members.waits(THRESHOLD.minusMillis(1)).hasQuorum()).isFalse();
         assertThat(members.waits(Duration.ofMillis(1)).hasQuorum()).isTrue();
@@ -63,7 +63,7 @@ class DynamicQuorumTest {
     }
 
     @Test
-    void theLostOfDifferentTimesAreForgottenOneByOne() {
+    void lostMembersExpireIndividually() {
         Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(2);
         assertThat(members.waits(Duration.ofSeconds(20)).loses(1).hasQuorum()).isFalse();
         assertThat(members.waits(Duration.ofSeconds(10)).members()).isEqualTo(8);
@@ -71,21 +71,21 @@ class DynamicQuorumTest {
     }
 
     @Test
-    void theDrainedDoNotCountHoweverManyTheyAre() {
+    void drainedMembersDoNotCount() {
         Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10);
         assertThat(members.drains(9).hasQuorum()).isTrue();
         assertThat(members.required()).isEqualTo(1);
     }
 
     @Test
-    void newcomersDoNotMakeTheLostForgotten() {
+    void joiningMembersDoNotReplaceLostOnes() {
         Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(3).joins(3);
         assertThat(members.members()).isEqualTo(13);
         assertThat(members.hasQuorum()).isFalse();
     }
 
     @Test
-    void ofHowEverManyMembersTheLeastEnoughAreRequired() {
+    void quorumIsSmallestCountThatMeetsPercentage() {
         for (int percent = 1; percent <= 100; percent++) {
             DynamicQuorum strategy = new DynamicQuorum(percent, THRESHOLD);
             for (int members = 1; members <= 100; members++) {
@@ -103,14 +103,14 @@ class DynamicQuorumTest {
 
     @ParameterizedTest
     @ValueSource(ints = { -1, 0, 101 })
-    void otherPercentagesAreRefused(int percent) {
+    void invalidPercentageIsRejected(int percent) {
         assertThatIllegalArgumentException().isThrownBy(() -> new DynamicQuorum(percent, THRESHOLD))
             .withMessage("quorum-size: " + percent + " (expected: 1 to 100 percent)");
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "PT0S", "PT-1S", "P366D" })
-    void otherThresholdsAreRefused(Duration threshold) {
+    void invalidThresholdIsRejected(Duration threshold) {
         assertThatIllegalArgumentException().isThrownBy(() -> new DynamicQuorum(60, threshold))
             .withMessage("threshold-time: " + threshold + " (expected: more than 0, at most 365 days)");
     }

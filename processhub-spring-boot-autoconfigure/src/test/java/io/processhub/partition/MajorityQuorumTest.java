@@ -31,27 +31,27 @@ class MajorityQuorumTest {
             {A,B,C,D} | {E,F};              {A,B,C,D}
             {A,B,C} | {D,E,F};              none
             """)
-    void theSideWithMoreThanHalfRunsOn(String picture, String winners) {
+    void sideWithMajorityHasQuorum(String picture, String winners) {
         assertThat(Splits.winners(picture, this.tracking)).isEqualTo(winners);
     }
 
-    @ParameterizedTest(name = "danger: {0}, told of {1} → {2}")
+    @ParameterizedTest(name = "danger: {0}, initial size {1} → {2}")
     @CsvSource(delimiter = ';', textBlock = """
             {A} | {B};                      1; {A} | {B}
             {A,B} | {C,D};                  3; {A,B} | {C,D}
             """)
-    void withoutTrackingMoreMembersThanSaidGiveBothSidesQuorum(String picture, int initial, String winners) {
+    void withoutTrackingUnderstatedSizeGivesBothSidesQuorum(String picture, int initial, String winners) {
         assertThat(Splits.winners(picture, new MajorityQuorum(initial, false))).isEqualTo(winners);
     }
 
     @Test
-    void dangerMembersThatStartApartEachHaveQuorumUnlessTheyAreToldHowManyThereWillBe() {
+    void membersStartingApartEachHaveQuorumUnlessInitialSizeIsSet() {
         assertThat(new Attendance(this.tracking, 1).hasQuorum()).isTrue();
         assertThat(new Attendance(new MajorityQuorum(2, true), 1).hasQuorum()).isFalse();
     }
 
     @Test
-    void sixNeedFourThenTenNeedSixHoweverTheyLeave() {
+    void quorumGrowsOnJoinsAndDoesNotShrinkOnLosses() {
         Attendance members = new Attendance(this.tracking, 6);
         assertThat(members.required()).isEqualTo(4);
         assertThat(members.joins(4).required()).isEqualTo(6);
@@ -63,7 +63,7 @@ class MajorityQuorumTest {
     }
 
     @Test
-    void oneAloneHasQuorumAndTwoNeedEachOtherAlsoWhenOneIsLost() {
+    void singleMemberHasQuorumButOneOfTwoDoesNot() {
         Attendance members = new Attendance(this.tracking, 1);
         assertThat(members.hasQuorum()).isTrue();
         assertThat(members.joins(1).required()).isEqualTo(2);
@@ -71,7 +71,7 @@ class MajorityQuorumTest {
     }
 
     @Test
-    void aNewcomerTakesThePlaceOfALostOne() {
+    void joiningMemberReplacesLostOne() {
         Attendance members = new Attendance(this.tracking, 3).loses(2);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.joins(1).hasQuorum()).isTrue();
@@ -86,7 +86,7 @@ class MajorityQuorumTest {
     }
 
     @Test
-    void withoutTrackingTheSizeIsWhatItIs() {
+    void withoutTrackingClusterSizeIsFixed() {
         MajorityQuorum ofThree = new MajorityQuorum(3, false);
         assertThat(new Attendance(ofThree, 1).hasQuorum()).isFalse();
         assertThat(new Attendance(ofThree, 2).hasQuorum()).isTrue();
@@ -95,14 +95,14 @@ class MajorityQuorumTest {
     }
 
     @Test
-    void withTrackingOneThenThreeThenFiveMembersDoNotShrinkToTwo() {
+    void withTrackingTwoOfFiveMembersHaveNoQuorum() {
         Attendance members = new Attendance(this.tracking, 1).joins(2).joins(2);
         assertThat(members.loses(2).hasQuorum()).isTrue();
         assertThat(members.loses(1).hasQuorum()).isFalse();
     }
 
     @Test
-    void theInitialSizeHoldsUntilThereAreMore() {
+    void initialSizeAppliesUntilMoreMembersJoin() {
         assertThat(new Attendance(new MajorityQuorum(5, true), 1).hasQuorum()).isFalse();
         assertThat(new Attendance(new MajorityQuorum(5, true), 3).hasQuorum()).isTrue();
         assertThat(new Attendance(new MajorityQuorum(3, true), 2).hasQuorum()).isTrue();
@@ -119,7 +119,7 @@ class MajorityQuorumTest {
     }
 
     @Test
-    void noMembersAreNoCluster() {
+    void initialSizeOfZeroIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new MajorityQuorum(0, true))
             .withMessage("initial-cluster-size: 0 (expected: 1 or more)");
     }

@@ -6,14 +6,15 @@ import java.util.List;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * Asks every side of a split, drawn as {@code {A,C,E} | {B,D}}, whether it has quorum.
+ * Evaluates the quorum on each side of a partition written as <code>{A,C,E} |
+ * {B,D}</code>.
  */
 final class Splits {
 
     private Splits() {
     }
 
-    /** The sides with quorum, drawn in the same way; {@code none} if there are none. */
+    /** Return the sides that have quorum in the same notation, or {@code none}. */
     static String winners(String picture, PartitionToleranceStrategy strategy) {
         List<String> sides = List.of(picture.split(" \\| "));
         int all = sides.stream().mapToInt(Splits::size).sum();

@@ -24,7 +24,7 @@ class StaticQuorumTest {
             5; {A,B,C,D} | {E};             none
             5; {A,B,C,D,E};                 {A,B,C,D,E}
             """)
-    void theSideWithEnoughMembersRunsOn(int size, String picture, String winners) {
+    void sideWithEnoughMembersHasQuorum(int size, String picture, String winners) {
         assertThat(Splits.winners(picture, new StaticQuorum(size, false))).isEqualTo(winners);
     }
 
@@ -39,7 +39,7 @@ class StaticQuorumTest {
     }
 
     @Test
-    void sevenAreNotThereAtFirstThenEightThenSevenThenSix() {
+    void quorumFollowsMemberCountAsMembersJoinAndDrain() {
         Attendance members = new Attendance(new StaticQuorum(7, true), 6);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.joins(2).hasQuorum()).isTrue();
@@ -48,7 +48,7 @@ class StaticQuorumTest {
     }
 
     @Test
-    void whoIsLostDoesNotCount() {
+    void lostMembersDoNotCountTowardQuorum() {
         Attendance members = new Attendance(new StaticQuorum(3, false), 5).loses(3);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.members()).isEqualTo(5);
@@ -58,13 +58,13 @@ class StaticQuorumTest {
     }
 
     @Test
-    void itSaysWhetherStartsAreRefusedBeforeTheFirstQuorum() {
+    void startupConfirmReturnsConfiguredValue() {
         assertThat(new StaticQuorum(3, true).startupConfirm()).isTrue();
         assertThat(new StaticQuorum(3, false).startupConfirm()).isFalse();
     }
 
     @Test
-    void nobodyIsNoQuorum() {
+    void quorumSizeOfZeroIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new StaticQuorum(0, false))
             .withMessage("quorum-size: 0 (expected: 1 or more)");
     }

@@ -25,13 +25,13 @@ class ReplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "0", "-1", "101", "1.5", "two", "", "cluster_size", "02" })
-    void anythingElseIsRefused(String factor) {
+    void invalidFactorIsRejected(String factor) {
         assertThatIllegalArgumentException().isThrownBy(() -> Factor.of(factor))
             .withMessage("factor: " + factor + " (expected: a number from 1 to 100, or cluster-size)");
     }
 
     @Test
-    void theFirstOwnerIsActiveAndTheOthersAreByTheModel() {
+    void firstOwnerIsActiveAndModelDeterminesOtherRoles() {
         Replication standby = new Replication(new Factor(3), Model.ACTIVE_PASSIVE, Signal.NONE);
         assertThat(standby.role(0)).isEqualTo(Role.ACTIVE);
         assertThat(standby.role(1)).isEqualTo(Role.PASSIVE);
@@ -42,7 +42,7 @@ class ReplicationTest {
     }
 
     @Test
-    void oneMayBeActiveWhereOthersStandByOrThereAreNone() {
+    void hasOneActiveWithStandbysOrSingleCopy() {
         assertThat(new Singularity().hasOneActive()).isTrue();
         assertThat(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE).hasOneActive()).isTrue();
         assertThat(new Replication(Factor.CLUSTER_SIZE, Model.ACTIVE_PASSIVE, Signal.NONE).hasOneActive()).isTrue();
@@ -53,7 +53,7 @@ class ReplicationTest {
 
     @ParameterizedTest
     @CsvSource({ "NONE, false, false", "ACTIVE, true, false", "PASSIVE, false, true", "ALL, true, true" })
-    void theSignalSaysWhichRolesAreTold(Signal signal, boolean active, boolean passive) {
+    void signalDeterminesWhichRolesAreNotified(Signal signal, boolean active, boolean passive) {
         RedundancyStrategy strategy = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, signal);
         assertThat(strategy.signals(Role.ACTIVE)).isEqualTo(active);
         assertThat(strategy.signals(Role.PASSIVE)).isEqualTo(passive);

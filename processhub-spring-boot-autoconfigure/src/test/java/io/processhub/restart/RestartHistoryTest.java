@@ -30,13 +30,13 @@ class RestartHistoryTest {
     @CsvSource({ "PERMANENT, failed, Restart", "PERMANENT, completed, Restart", "PERMANENT, stopped, Restart",
             "TRANSIENT, failed, Restart", "TRANSIENT, completed, Remove", "TRANSIENT, stopped, Restart",
             "TEMPORARY, failed, Remove", "TEMPORARY, completed, Remove", "TEMPORARY, stopped, Restart" })
-    void theModeSaysWhichEndsCallForARestart(Mode mode, String end, String decision) {
+    void modeDeterminesWhichExitsCauseRestart(Mode mode, String end, String decision) {
         RestartHistory history = new RestartHistory(policy(10, DOUBLING).withMode(mode), 1);
         assertThat(history.onExit(reason(end), START, START).getClass().getSimpleName()).isEqualTo(decision);
     }
 
     @Test
-    void delaysGrowByTheMultiplierUpToTheLongest() {
+    void delaysGrowByMultiplierUpToMaximum() {
         assertThat(delays(new RestartHistory(policy(100, DOUBLING), 1), 6)).containsExactly(Duration.ofMillis(100),
                 Duration.ofMillis(200), Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(1),
                 Duration.ofSeconds(1));
@@ -85,7 +85,7 @@ class RestartHistoryTest {
     }
 
     @Test
-    void delaysBeginAnewAfterAnIncarnationThatLivedForTheWindow() {
+    void delayResetsAfterIncarnationRanForFullWindow() {
         RestartHistory history = new RestartHistory(policy(100, DOUBLING), 1);
         delays(history, 3);
         Instant later = START.plusSeconds(60);
@@ -95,7 +95,7 @@ class RestartHistoryTest {
     }
 
     @Test
-    void delaysGoOnGrowingAfterAnIncarnationThatLivedAlmostForTheWindow() {
+    void delayKeepsGrowingAfterIncarnationRanForLessThanWindow() {
         RestartHistory history = new RestartHistory(policy(100, DOUBLING), 1);
         delays(history, 3);
         Instant later = START.plusSeconds(60);
@@ -112,7 +112,7 @@ class RestartHistoryTest {
     }
 
     @Test
-    void aParkedChildThatReturnedSaysSo() {
+    void parkReasonReportsThatChildReturned() {
         RestartHistory history = new RestartHistory(policy(0, Backoff.NONE), 1);
         assertThat(history.onExit(new ExitReason.Completed(), START, START))
             .isEqualTo(new RestartDecision.Park("parked after 0 restarts within PT4S: the child returned"));
@@ -135,9 +135,9 @@ class RestartHistoryTest {
         RestartHistory history = new RestartHistory(policy(2, Backoff.NONE), 1);
         assertThat(exit(history, START)).isInstanceOf(RestartDecision.Restart.class);
         assertThat(exit(history, START.plusSeconds(3))).isInstanceOf(RestartDecision.Restart.class);
-        assertThat(exit(history, START.plusSeconds(4))).as("the first has left the window")
+        assertThat(exit(history, START.plusSeconds(4))).as("the first restart has left the window")
             .isInstanceOf(RestartDecision.Restart.class);
-        assertThat(exit(history, START.plusSeconds(5))).as("two are in the window")
+        assertThat(exit(history, START.plusSeconds(5))).as("two restarts are in the window")
             .isInstanceOf(RestartDecision.Park.class);
     }
 

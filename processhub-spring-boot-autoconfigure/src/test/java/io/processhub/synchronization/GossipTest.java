@@ -28,14 +28,14 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 0, 1, 2, 3 })
-    void fewMembersAreAllToldAtOnceAndNobodyPassesOnAnything(int others) {
+    void smallClusterIsNotifiedDirectlyWithoutForwarding(int others) {
         assertThat(this.gossip.recipients(members(others), 42)).isEqualTo(members(others));
         assertThat(this.gossip.rounds(others + 1)).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(ints = { 4, 5, 10, 1000 })
-    void threeDifferentOnesOfManyAreChosen(int others) {
+    void threeDistinctRecipientsAreChosen(int others) {
         List<Member> members = members(others);
         Seeds.play(100, (seed) -> {
             for (long signed : new long[] { seed, -1 - seed }) {
@@ -48,10 +48,10 @@ class GossipTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 4, 9, 99 })
-    void everyoneIsChosenEquallyOften(int others) {
+    void allMembersAreChosenEquallyOften(int others) {
         List<Member> members = members(others);
         Map<Member, Integer> chosen = new HashMap<>();
-        // a fixed sample: another one may be outside the bounds by chance
+        // The seeds are fixed because another sample could exceed the bounds by chance.
         for (int seed = 0; seed < 1000 * others; seed++) {
             this.gossip.recipients(members, seed).forEach((member) -> chosen.merge(member, 1, Integer::sum));
         }

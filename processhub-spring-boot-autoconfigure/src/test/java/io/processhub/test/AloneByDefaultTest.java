@@ -44,16 +44,22 @@ import org.springframework.test.context.aot.TestContextAotGenerator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests of an application as Spring runs them, each a class that is annotated below. */
+/**
+ * Tests that a hub in a Spring test context is isolated by default. The nested classes
+ * stand for an application's test classes.
+ */
 class AloneByDefaultTest {
 
     private static final Set<Class<?>> TESTS = new HashSet<>();
 
-    /** Of the live application and of all contexts, so that they would meet. */
+    /**
+     * The application name shared by the live application and all contexts, which would
+     * make them join each other without isolation.
+     */
     private static final String NAME = "name-" + UUID.randomUUID();
 
     @Test
-    void twoCachedContextsAndALiveApplicationDoNotMeet(@TempDir Path directory) throws Exception {
+    void cachedContextsAndLiveApplicationDoNotJoinEachOther(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
         Process live = TestJvm.start(LiveApplication.class, List.of(), List.of(), log,
                 List.of("--spring.application.name=" + NAME, "--spring.main.web-application-type=none",
@@ -97,7 +103,7 @@ class AloneByDefaultTest {
     }
 
     /**
-     * Spring would keep them, with their members, until all tests of this JVM are over.
+     * Spring would otherwise cache the contexts, and their members, until the JVM exits.
      */
     @AfterAll
     static void closeContexts() {
@@ -115,7 +121,7 @@ class AloneByDefaultTest {
     }
 
     @Test
-    void aTestMeetsWhomItNames() {
+    void contextsWithSameExplicitClusterNameJoin() {
         ProcessHubTemplate one = hub(Meeting.class);
         ProcessHubTemplate other = hub(MeetingToo.class);
         await().atMost(Duration.ofSeconds(30))
@@ -123,7 +129,7 @@ class AloneByDefaultTest {
     }
 
     @Test
-    void whatTheApplicationAsksOfOtherMembersIsNotWaitedFor() {
+    void applicationClusterSizeRequirementsAreIgnored() {
         ProcessHubTemplate hub = hub(OfALargeCluster.class);
         assertThat(hub.quorum().required()).isOne();
         start(hub, "large");
@@ -132,7 +138,7 @@ class AloneByDefaultTest {
     }
 
     @Test
-    void aHazelcastConfigurationOfTheApplicationMeetsNobody() {
+    void applicationHazelcastConfigurationIsIsolated() {
         ApplicationContext one = context(OnOwnHazelcast.class);
         ApplicationContext other = context(OnOwnHazelcastToo.class);
         assertThat(Stream.of(one, other).map((context) -> context.getBean(HazelcastInstance.class)))
@@ -145,20 +151,20 @@ class AloneByDefaultTest {
     }
 
     @Test
-    void testsWithoutSpringBootAndWithoutAHubAreLeftInPeace() {
+    void contextsWithoutSpringBootOrWithoutHubStillStart() {
         assertThat(hub(WithoutBoot.class).members()).hasSize(1);
         assertThat(context(WithoutHub.class).getBeanProvider(ProcessHubTemplate.class).stream()).isEmpty();
     }
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void toBeAloneIsNoReasonForAWarning(CapturedOutput output) {
+    void isolationCausesNoWarning(CapturedOutput output) {
         assertThat(hub(Unsuspicious.class).members()).hasSize(1);
-        assertThat(output).contains("Started AloneByDefaultTest").doesNotContain("No join method is enabled");
+        assertThat(output).contains("Started " + getClass().getSimpleName()).doesNotContain("No join method is enabled");
     }
 
     @Test
-    void nothingIsLeftWhenAContextIsClosed() {
+    void closingContextLeavesNoMemberOrThread() {
         TestContextManager test = new TestContextManager(Dirty.class);
         String cluster = test.getTestContext()
             .getApplicationContext()
@@ -184,7 +190,7 @@ class AloneByDefaultTest {
         assertThat(files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE)).isNotEmpty();
     }
 
-    /** Has the name that the live application has. */
+    /** Sets the same application name as the live application. */
     static class Named {
 
         @DynamicPropertySource
@@ -237,7 +243,7 @@ class AloneByDefaultTest {
 
     }
 
-    /** Stands for what the files of an application say. */
+    /** Loads a file that stands for an application's production configuration. */
     @SpringBootTest(classes = LiveApplication.class, webEnvironment = WebEnvironment.NONE,
             properties = "spring.config.location=classpath:large-cluster.yml")
     static class OfALargeCluster {

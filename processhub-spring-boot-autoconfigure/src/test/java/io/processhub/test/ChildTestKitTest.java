@@ -38,7 +38,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void timePassesOnlyWhenItIsToldTo() {
+    void timeAdvancesOnlyOnRequest() {
         try (this.kit) {
             this.kit.start().timePasses(Duration.ZERO);
             assertThat(this.kit.states()).isEqualTo(counts(1));
@@ -52,7 +52,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void itGoesOnFromAStateAndHandsItOverWhenItMoves() {
+    void childResumesFromStateAndExportsItOnMove() {
         this.kit.state(new Counter.Count(41)).start().timePasses(Duration.ZERO);
         this.kit.move();
         assertThat(this.kit.states()).isEqualTo(counts(42, 42));
@@ -70,7 +70,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void itMayTakeItsContextInTheConstructor() {
+    void childCanReceiveContextInConstructor() {
         try (ChildTestKit reporter = ChildTestKit.building(Reporter::new, "EUR/USD")) {
             reporter.metadata("tenant", "acme").start();
             assertThat(reporter.ask("who are you?", String.class)).isEqualTo("EUR/USD of acme, start 1");
@@ -103,7 +103,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void itIsCalledAsFromAnotherMember() {
+    void callsBehaveAsIfFromAnotherMember() {
         try (this.kit) {
             this.kit.start().timePasses(Duration.ZERO);
             assertThat(this.kit.ask(List.of(1, 2), String.class)).isEqualTo("[1, 2] of ArrayList");
@@ -114,7 +114,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void aReplicaThatStandsByKeepsNothingUntilItIsActive() {
+    void standbySavesNoCheckpointsUntilPromoted() {
         try (this.kit) {
             this.kit.role(Role.PASSIVE).start().timePasses(Duration.ofHours(1));
             assertThat(this.kit.states()).isEmpty();
@@ -128,7 +128,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void aChildWithoutALeaseFindsOutAndKeepsNothing() {
+    void childStopsWithoutCheckpointAfterLosingLease() {
         this.kit.start().timePasses(Duration.ZERO);
         this.kit.loseLease();
         this.kit.timePasses(Duration.ofHours(1));
@@ -137,7 +137,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void itsEndIsSeen() {
+    void exitReasonIsReported() {
         assertThat(this.kit.start().stop()).isEqualTo(new ExitReason.Stopped());
         assertThat(ChildTestKit.of((child) -> {
         }).start().awaitEnd()).isEqualTo(new ExitReason.Completed());
@@ -149,7 +149,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void aChildThatCannotBeginWithItsStateHasEnded() {
+    void childFailsIfStateCannotBeImported() {
         try (this.kit) {
             this.kit.state("forty-one").start().timePasses(Duration.ofHours(1));
             assertThat(this.kit.states()).isEmpty();
@@ -158,7 +158,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void whatComesTooEarlyOrTooLateIsRefusedAtOnce() {
+    void callsInWrongLifecyclePhaseFailImmediately() {
         assertThatIllegalStateException().isThrownBy(() -> this.kit.timePasses(Duration.ZERO))
             .withMessage("the child has not been started (expected: a call to start() first)");
         try (this.kit) {
@@ -171,7 +171,7 @@ class ChildTestKitTest {
     }
 
     @Test
-    void timeDoesNotGoBack() {
+    void negativeDurationIsRejected() {
         try (this.kit) {
             this.kit.start();
             assertThatIllegalArgumentException().isThrownBy(() -> this.kit.timePasses(Duration.ofSeconds(-1)))
@@ -179,9 +179,9 @@ class ChildTestKitTest {
         }
     }
 
-    /** Often, since the stop of the closing kit races with its end. */
+    /** Repeated because closing the kit races with the child's failure. */
     @RepeatedTest(50)
-    void aFailureThatTheTestHasNotSeenFailsIt() {
+    void unobservedChildFailureFailsTestOnClose() {
         ChildProcess<String> broken = (child) -> {
             throw new IllegalStateException("no line to " + child.args());
         };

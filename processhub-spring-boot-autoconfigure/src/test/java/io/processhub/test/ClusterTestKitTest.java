@@ -73,7 +73,7 @@ class ClusterTestKitTest {
     }
 
     @Test
-    void withoutAQuorumBothSidesRunAChildUntilTheyMeet() {
+    void withoutQuorumStrategyBothSidesRunChildUntilHealed() {
         try (ClusterTestKit cluster = cluster(2)) {
             start(cluster, 1);
             List<TestMember> members = cluster.members();
@@ -89,13 +89,13 @@ class ClusterTestKitTest {
     }
 
     @Test
-    void aNumberOfMembersThatCannotBeIsRefused() {
+    void invalidMemberCountIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> cluster(-1)).withMessageStartingWith("members: -1");
         assertThatIllegalArgumentException().isThrownBy(() -> cluster(6)).withMessageStartingWith("members: 6");
     }
 
     @Test
-    void ofSeveralHubsThePrimaryOneIsAwaited() {
+    void primaryHubIsAwaitedWhenThereAreSeveral() {
         try (ClusterTestKit cluster = cluster(1, "spring.config.location=classpath:large-hubs.yml",
                 "processhub.hubs.feeds.partition-tolerance.static-quorum.quorum-size=1")) {
             assertThat(start(cluster, 2)).hasSize(2);
@@ -103,7 +103,7 @@ class ClusterTestKitTest {
     }
 
     @Test
-    void nothingIsLeftWhenAMemberDoesNotStart() {
+    void failedMemberStartLeaksNoInstance() {
         int before = Hazelcast.getAllHazelcastInstances().size();
         assertThatExceptionOfType(BeanCreationException.class)
             .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, OnlyOnce.class)
@@ -116,7 +116,7 @@ class ClusterTestKitTest {
     }
 
     @Test
-    void aHazelcastMemberOfTheApplicationIsRefusedAndMeetsNobody() {
+    void applicationHazelcastInstanceIsRejectedAndShutDown() {
         int before = Hazelcast.getAllHazelcastInstances().size();
         assertThatIllegalStateException()
             .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, AloneByDefaultTest.OwnHazelcast.class)
@@ -128,7 +128,7 @@ class ClusterTestKitTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void anOrdinaryEndDoesNotAlarm(CapturedOutput output) {
+    void killAndCloseLogNoErrors(CapturedOutput output) {
         try (ClusterTestKit cluster = cluster(2)) {
             cluster.kill(cluster.members().getLast());
         }
@@ -139,7 +139,7 @@ class ClusterTestKitTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void whoLeavesSaysWhereItsChildrenAreAndNobodyIsAlarmed(CapturedOutput output) {
+    void leavingMemberLogsWhereChildrenMovedWithoutWarnings(CapturedOutput output) {
         try (ClusterTestKit cluster = cluster(3)) {
             Map<String, TestMember> before = start(cluster, 30);
             TestMember first = cluster.members().getFirst();
@@ -157,7 +157,7 @@ class ClusterTestKitTest {
     }
 
     @Test
-    void whoIsGoneIsNamedWhenItIsToGoAgain() {
+    void operationsOnKilledMemberAreRejected() {
         try (ClusterTestKit cluster = cluster(1)) {
             TestMember gone = cluster.members().getFirst();
             cluster.kill(gone);
@@ -166,7 +166,7 @@ class ClusterTestKitTest {
                     .withMessageStartingWith("member: " + gone + " (expected: a running member"));
             assertThatIllegalStateException().isThrownBy(cluster::hub)
                 .withMessageStartingWith("the cluster has no members");
-            assertThat(gone.network().port()).as("for those who still look for it").isPositive();
+            assertThat(gone.network().port()).as("the port remains known after the kill").isPositive();
         }
     }
 

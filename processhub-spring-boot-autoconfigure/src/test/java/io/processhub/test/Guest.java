@@ -6,7 +6,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-/** A child that stays where it is. */
+/** A child that sleeps until it is stopped. */
 @HubProcess("guest")
 class Guest implements ChildProcess<Void> {
 

@@ -11,7 +11,10 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 
-/** An application that runs while its tests do. Says what it sees when it is asked. */
+/**
+ * An application that runs alongside its own tests. It prints its member count and
+ * children for each line on standard input.
+ */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @Import(Guest.class)
@@ -19,10 +22,10 @@ class LiveApplication {
 
     public static void main(String[] args) {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(LiveApplication.class).run(args);
-                Scanner questions = new Scanner(System.in, StandardCharsets.UTF_8)) {
+                Scanner input = new Scanner(System.in, StandardCharsets.UTF_8)) {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-            while (questions.hasNextLine()) {
-                System.out.println(questions.nextLine() + ": " + hub.members().size() + " member, "
+            while (input.hasNextLine()) {
+                System.out.println(input.nextLine() + ": " + hub.members().size() + " member, "
                         + hub.children().stream().map(ChildRecord::key).toList());
             }
         }

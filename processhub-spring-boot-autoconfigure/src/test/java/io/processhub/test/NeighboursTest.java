@@ -24,7 +24,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Applications that share a machine, each a JVM of its own, without any name. */
+/**
+ * Tests applications that run in separate JVMs on one machine without a configured name.
+ */
 @Tag("long")
 class NeighboursTest {
 
@@ -60,19 +62,19 @@ class NeighboursTest {
         return Files.readAllLines(log)
             .stream()
             .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
-            // Hazelcast's tests are on the class path of ours
+            // Hazelcast warns because its test JAR is on the class path.
             .filter((line) -> !line.contains("Classpath misconfiguration"));
     }
 
     @Test
-    void onlyTheSameApplicationMeetsAndNobodyIsAlarmed() throws IOException {
+    void onlyInstancesOfSameApplicationJoinWithoutSpuriousWarnings() throws IOException {
         try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress())) {
             Path first = start(LiveApplication.class);
             awaitLine(first, "Started LiveApplication");
             Path second = start(LiveApplication.class);
             Path another = start(Another.class);
             awaitLine(second, "Started LiveApplication");
-            awaitLine(another, "Started NeighboursTest.Another");
+            awaitLine(another, "Started " + getClass().getSimpleName() + "." + Another.class.getSimpleName());
             assertThat(first).content().contains("members [127.0.0.1:" + (this.port + 1) + "]");
             assertThat(second).content().containsPattern("members \\[127.0.0.1:\\d+, 127.0.0.1:\\d+]");
             assertThat(another).content().containsPattern("members \\[127.0.0.1:\\d+]");
@@ -86,7 +88,7 @@ class NeighboursTest {
     }
 
     @Test
-    void aStartThatWaitsEndsWhenItIsToldTo() throws Exception {
+    void startupWaitingForMembersEndsOnSigterm() throws Exception {
         Path log = start(LiveApplication.class, "--processhub.cluster.join.min-members=2",
                 "--processhub.cluster.join.max-wait=10m");
         awaitLine(log, "Waiting for 2 members before starting children");

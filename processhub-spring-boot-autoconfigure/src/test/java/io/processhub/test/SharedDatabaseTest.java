@@ -35,7 +35,10 @@ import org.springframework.test.context.TestContextManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests that use the database of a running application. */
+/**
+ * Checks that tests do not interfere with a running application whose database they
+ * share.
+ */
 class SharedDatabaseTest {
 
     @TempDir
@@ -76,7 +79,7 @@ class SharedDatabaseTest {
     }
 
     @Test
-    void aSpringBootTestIsAloneAndLeavesTheTablesAsTheyWere() {
+    void springBootTestIsIsolatedAndLeavesTablesUnchanged() {
         List<?> before = rows();
         TestContext test = new TestContextManager(OfTheApplication.class).getTestContext();
         try {

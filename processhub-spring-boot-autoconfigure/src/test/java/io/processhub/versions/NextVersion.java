@@ -17,8 +17,8 @@ import io.processhub.internal.simulation.OwnLoader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The classes of a later version: some records have one field more, and there is one kind
- * of messages and of commands more. Made of the sources of this version.
+ * A class loader that simulates a later version by patching and compiling the current
+ * sources. It adds a field to some records, one message type and one command type.
  */
 final class NextVersion extends OwnLoader {
 
@@ -31,8 +31,8 @@ final class NextVersion extends OwnLoader {
     private final List<String> changed = new ArrayList<>();
 
     /**
-     * Compiles what is different.
-     * @param directory for sources and classes
+     * Patch and compile the sources that differ.
+     * @param directory the directory for the patched sources and their classes
      */
     NextVersion(Path directory) throws IOException {
         this.directory = directory;
@@ -43,7 +43,8 @@ final class NextVersion extends OwnLoader {
         change("internal/protocol/RegistryCommand.java",
                 (source) -> withKind(withField(source, "Create", "\"from a later version\""), "RegistryCommand", "Mark",
                         "ChildKey key", "@Override public ChildRecord apply(ChildRecord current) { return current; }"));
-        // members that do not know it would lose it, so it is empty until all do
+        // Older members would drop the new field, so it stays empty until all members
+        // know it.
         change("Claim.java", (source) -> withField(source, "Claim", "\"\""));
         change("internal/hazelcast/wire/Kinds.java", (source) -> source.replace("ROWS = Map.of(",
                 "ROWS = Map.of(240, List.of(Message.News.class, RegistryCommand.Mark.class), "));
@@ -60,7 +61,10 @@ final class NextVersion extends OwnLoader {
         this.changed.add(target.toString());
     }
 
-    /** Adds a field to a record, and a constructor for those who do not know it. */
+    /**
+     * Add a field to a record, and a constructor with the old signature for existing
+     * callers.
+     */
     private static String withField(String source, String record, String value) {
         Matcher found = Pattern.compile("record " + record + "\\(([^)]*)\\)([^{]*)\\{").matcher(source);
         assertThat(found.find()).as(record).isTrue();

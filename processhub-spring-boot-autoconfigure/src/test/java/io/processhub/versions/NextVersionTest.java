@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A member of this version works together with one of the next, which says more than this
- * one knows. They share a database, too.
+ * Tests that a member of this version works with a member of a later version that sends
+ * additional data. Both members share a database.
  */
 class NextVersionTest {
 
@@ -42,7 +42,7 @@ class NextVersionTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void theyShareTheirChildren() throws Exception {
+    void membersOfBothVersionsShareChildren() throws Exception {
         try (VersionedMember old = new VersionedMember(this.properties)) {
             old.apply("start old-");
             Class<?> later = new NextVersion(this.directory).loadClass(VersionedMember.class.getName());
@@ -57,7 +57,8 @@ class NextVersionTest {
                     assertThat(old.apply("count " + child)).isEqualTo("1");
                     assertThat(next.apply("count " + child)).isEqualTo("2");
                 });
-                // rows are kept by both; only one of them knows the command
+                // Both members own registry records, but only the newer one knows the
+                // command.
                 assertThat(CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct()).hasSize(2)
                     .anySatisfy((answer) -> assertThat(answer).isEmpty())
                     .anySatisfy((answer) -> assertThat(answer)

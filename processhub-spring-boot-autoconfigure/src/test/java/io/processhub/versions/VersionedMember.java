@@ -35,8 +35,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
- * A whole application with one member. It is spoken to in text, so its classes may be
- * those of another version than the test's.
+ * An application with one member. It is controlled through text commands, so its classes
+ * can belong to a different version than the test's.
  */
 public final class VersionedMember implements UnaryOperator<String>, AutoCloseable {
 
@@ -57,10 +57,10 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
         this.hub = this.context.getBean(ProcessHubTemplate.class);
     }
 
-    /** A word, then a name or nothing. */
+    /** Execute a command that consists of a verb and its space-separated arguments. */
     @Override
-    public String apply(String question) {
-        String[] words = question.split(" ");
+    public String apply(String request) {
+        String[] words = request.split(" ");
         return switch (words[0]) {
             case "members" -> String.valueOf(this.hub.members().size());
             case "start" -> start(words[1]);
@@ -71,7 +71,7 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
                 .count());
             case "send" -> send(words[1]);
             case "command" -> command(words[1], words[2]);
-            default -> throw new IllegalArgumentException(question);
+            default -> throw new IllegalArgumentException(request);
         };
     }
 
@@ -82,7 +82,7 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
         return "started";
     }
 
-    /** Sends a message of this kind to all others. */
+    /** Send a message of the given kind to all other members. */
     private String send(String kind) {
         Message message = (Message) make(Message.class, kind, "text");
         this.hub.members()
@@ -92,7 +92,10 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
         return "sent";
     }
 
-    /** Applies a command of this kind to the row of a child; answers what went wrong. */
+    /**
+     * Apply a command of the given kind to a child's record, and return the error or an
+     * empty string.
+     */
     private String command(String kind, String child) {
         RegistryCommand command = (RegistryCommand) make(RegistryCommand.class, kind, ChildKey.of(child));
         try {
@@ -132,7 +135,7 @@ public final class VersionedMember implements UnaryOperator<String>, AutoCloseab
 
     }
 
-    /** Counts what it is asked, and takes the number along. */
+    /** Counts the messages that it receives and hands over the count when it moves. */
     @HubProcess("counting")
     static class Counting implements ChildProcess<Void>, Handover<Integer>, MessageReceiver<String> {
 

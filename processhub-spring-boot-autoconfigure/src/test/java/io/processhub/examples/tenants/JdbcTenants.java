@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Children of a table, read by JDBC. */
+/** A child source that reads a table with JDBC. */
 @Configuration
 class JdbcTenants {
 

@@ -8,7 +8,7 @@ import org.springframework.data.annotation.Id;
 import org.springframework.data.relational.core.mapping.Table;
 import org.springframework.data.repository.ListCrudRepository;
 
-/** Children of a table, read by Spring Data. */
+/** A child source that reads a table with Spring Data. */
 @Configuration
 class StoredTenants {
 

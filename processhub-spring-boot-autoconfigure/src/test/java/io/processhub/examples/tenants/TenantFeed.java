@@ -9,7 +9,10 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-/** One for each tenant. Lets the test see which run, and with what. */
+/**
+ * The child for one tenant. It records which tenants are running, and with which plan,
+ * for the test.
+ */
 @HubProcess("tenant-feed")
 class TenantFeed implements ChildProcess<TenantFeed.Args> {
 

@@ -34,7 +34,7 @@ import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Many tenants in a table, each with a child of its own. */
+/** Tests a child source that runs one child per row of a large tenant table. */
 class TenantsTest {
 
     private static final int TENANTS = LongRun.size(1000, 10_000);
@@ -44,7 +44,7 @@ class TenantsTest {
     private static final Queue<ProcessHubEvent.SourceDoubted> DOUBTS = new ConcurrentLinkedQueue<>();
 
     @Test
-    void whatRunsIsTheTableWhileMembersComeAndGoAndNothingStopsWhenItCannotBeRead() {
+    void childrenFollowTableDuringMembershipChangesAndSurviveFailedPolls() {
         try (Postgres postgres = Postgres.startOrSkip()) {
             JdbcClient table = JdbcClient.create(postgres.database());
             table.sql("create table tenant (id varchar(40) primary key, plan varchar(20) not null)").update();
@@ -56,14 +56,14 @@ class TenantsTest {
                         "processhub.sources.interval=2s")
                 .start(2)) {
                 awaitTable(table);
-                changeWhileMembersComeAndGo(cluster, table);
-                failEmptyAndLinger(cluster.hub(), postgres, table);
+                changeTableAndMembers(cluster, table);
+                injectFailedEmptyAndSlowPolls(cluster.hub(), postgres, table);
             }
             assertThat(TenantFeed.TWICE).isEmpty();
         }
     }
 
-    private static void changeWhileMembersComeAndGo(ClusterTestKit cluster, JdbcClient table) {
+    private static void changeTableAndMembers(ClusterTestKit cluster, JdbcClient table) {
         cluster.join();
         table.sql("delete from tenant where id in (select id from tenant limit ?)").param(CHANGED).update();
         cluster.leave(cluster.members().getFirst());
@@ -79,7 +79,7 @@ class TenantsTest {
         assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(TENANTS);
     }
 
-    private static void failEmptyAndLinger(ProcessHubTemplate hub, Postgres postgres, JdbcClient table) {
+    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, Postgres postgres, JdbcClient table) {
         Map<String, String> before = Map.copyOf(TenantFeed.RUNNING);
         table.sql("alter table tenant rename to hidden").update();
         awaitDoubt((doubt) -> doubt.reason().startsWith("the poll failed"));
@@ -92,7 +92,8 @@ class TenantsTest {
         JdbcClient transaction = JdbcClient.create(own);
         transaction.sql("delete from tenant where plan = 'large'").update();
         transaction.sql("lock table tenant in access exclusive mode").update();
-        // whoever reads the table waits, longer than it may
+        // Wait until a poll has been blocked by the lock for longer than the poll
+        // interval.
         await().until(() -> table
             .sql("select count(*) from pg_stat_activity"
                     + " where wait_event_type = 'Lock' and now() - query_start > interval '2.2 seconds'")
@@ -115,7 +116,7 @@ class TenantsTest {
             await().atMost(Duration.ofSeconds(30)).until(() -> "large".equals(TenantFeed.RUNNING.get("acme")));
             cluster.hub().stop("acme").join().orThrow();
             cluster.hub().refresh();
-            // it is still in the table
+            // The child restarts because its row is still in the table.
             await().atMost(Duration.ofSeconds(10)).until(() -> TenantFeed.RUNNING.containsKey("acme"));
         }
     }
@@ -125,11 +126,11 @@ class TenantsTest {
     }
 
     private static void awaitTable(JdbcClient table) {
-        Map<String, String> wanted = table.sql("select id, plan from tenant")
+        Map<String, String> expected = table.sql("select id, plan from tenant")
             .query(JdbcTenants.Tenant.class)
             .stream()
             .collect(Collectors.toMap(JdbcTenants.Tenant::id, JdbcTenants.Tenant::plan));
-        await().atMost(Duration.ofSeconds(60)).until(() -> TenantFeed.RUNNING.equals(wanted));
+        await().atMost(Duration.ofSeconds(60)).until(() -> TenantFeed.RUNNING.equals(expected));
     }
 
     @PlainApplication

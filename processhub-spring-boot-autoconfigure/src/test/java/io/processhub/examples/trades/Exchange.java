@@ -1,9 +1,9 @@
 package io.processhub.examples.trades;
 
-/** Where trades come from. */
+/** A source of trades. */
 interface Exchange {
 
-    /** Number of the next trade after one; waits for it. */
+    /** Wait for the trade that follows the given one and return its number. */
     long next(String symbol, long after) throws InterruptedException;
 
 }

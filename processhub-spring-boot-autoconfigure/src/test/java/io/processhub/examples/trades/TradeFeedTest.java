@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TradeFeedTest {
 
     @Test
-    void aFeedGoesOnWhereItWas() {
+    void feedResumesFromCheckpoint() {
         Exchange exchange = (symbol, after) -> after + 1;
         try (ChildTestKit feed = ChildTestKit.of(new TradeFeed(exchange), new Args("EURUSD", Duration.ofSeconds(10)))) {
             feed.state(new Position(41)).start();

@@ -23,7 +23,7 @@ class TradesApplicationTest {
     }
 
     @Test
-    void aFeedSaysWhereItIs(@Autowired ProcessHubTemplate hub) {
+    void feedReportsItsPosition(@Autowired ProcessHubTemplate hub) {
         hub.start(ChildSpec.of("EUR/USD", TradeFeed.class, new TradeFeed.Args("EURUSD", Duration.ofDays(1))))
             .join()
             .orThrow();

@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 class TradesClusterTest {
 
     @Test
-    void aFeedGoesOnWhereItWasWhenItsNodeDies() {
+    void feedResumesOnAnotherMemberAfterCrash() {
         try (ClusterTestKit cluster = ClusterTestKit.of(TradesApplication.class).start(2)) {
             cluster.hub()
                 .start(ChildSpec.of("EUR/USD", TradeFeed.class, new TradeFeed.Args("EURUSD", Duration.ofMillis(10))))

@@ -28,14 +28,17 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-/** What the arbiter has to do in each database. */
+/** Tests that the arbiter must pass on every supported database. */
 abstract class ArbiterContract {
 
     private static final AskArbiter READ = new AskArbiter(-1, null, Duration.ZERO);
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
-    /** Where time is not the question: on a busy machine even a connection takes long. */
+    /**
+     * The timeout for tests that are not about timing. Even connecting is slow on a busy
+     * machine.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final String hub = UUID.randomUUID().toString();
@@ -71,21 +74,21 @@ abstract class ArbiterContract {
         return arbiter.ask(new AskArbiter(number, next, timeout)).toCompletableFuture().join();
     }
 
-    private static @Nullable ArbiterRecord ask(JdbcArbiter arbiter, AskArbiter question) {
-        return arbiter.ask(question).toCompletableFuture().join();
+    private static @Nullable ArbiterRecord ask(JdbcArbiter arbiter, AskArbiter request) {
+        return arbiter.ask(request).toCompletableFuture().join();
     }
 
     @Test
-    void whoeverNamesTheLastRulingReplacesIt() {
+    void recordIsReplacedOnlyIfExpectedNumberMatches() {
         assertThat(ask(this.one, READ)).isNull();
         VoterSet first = electorate(1, "b", "a");
         assertThat(ask(this.one, 0, first, Duration.ZERO)).extracting(ArbiterRecord::electorate).isEqualTo(first);
-        assertThat(ask(this.other, 0, electorate(1, "c"), Duration.ZERO)).as("one is there already")
+        assertThat(ask(this.other, 0, electorate(1, "c"), Duration.ZERO)).as("a record already exists")
             .extracting(ArbiterRecord::electorate)
             .isEqualTo(first);
         VoterSet second = electorate(2, "a");
         assertThat(ask(this.other, 1, second, Duration.ZERO)).extracting(ArbiterRecord::electorate).isEqualTo(second);
-        assertThat(ask(this.one, 1, electorate(2, "b"), Duration.ZERO)).as("the other one was quicker")
+        assertThat(ask(this.one, 1, electorate(2, "b"), Duration.ZERO)).as("the other member wrote first")
             .extracting(ArbiterRecord::electorate)
             .isEqualTo(second);
         assertThat(ask(this.one, 2, electorate(3), Duration.ZERO)).extracting(ArbiterRecord::electorate)
@@ -107,7 +110,7 @@ abstract class ArbiterContract {
     }
 
     @Test
-    void whatWasConfirmedLatelyStays() {
+    void recordConfirmedSinceLastReadIsNotReplaced() {
         ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
         assertThat(ask(this.one, READ)).extracting(ArbiterRecord::seen).isEqualTo(false);
         ArbiterRecord read = Objects.requireNonNull(ask(this.one, 1, null, Duration.ZERO));
@@ -123,7 +126,7 @@ abstract class ArbiterContract {
     }
 
     @Test
-    void aRulingIsReplacedAfterTheClockSteppedBack() {
+    void recordIsReplacedAfterClockSteppedBack() {
         ask(this.one, 0, electorate(1, "a", "b"), Duration.ZERO);
         new JdbcTemplate(this.database).update(
                 "update " + TABLES.arbiterTable() + " set confirmed_at = confirmed_at + 3600000 where hub_id = ?",
@@ -147,23 +150,23 @@ abstract class ArbiterContract {
             .containsExactly(false, Duration.ZERO);
     }
 
-    /** Also one that nobody answers for long must not keep whoever asks next. */
+    /** A request that hangs must not block later requests. */
     @Test
-    void aDatabaseThatHangsIsGivenUpInTime() throws Exception {
+    void requestToHangingDatabaseTimesOut() throws Exception {
         ask(this.one, 0, electorate(1, "a"), Duration.ZERO);
-        // time for a connection on a busy machine, and less than H2 waits for a lock
-        JdbcArbiter hasty = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
-        assertThat(ask(hasty, READ)).isNotNull();
+        // Long enough to connect on a busy machine, but shorter than H2's lock timeout.
+        JdbcArbiter shortTimeout = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
+        assertThat(ask(shortTimeout, READ)).isNotNull();
         try (Connection busy = this.database.getConnection()) {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.arbiterTable() + " set seen = 0");
-            assertThatException().isThrownBy(() -> ask(hasty, 1, electorate(2, "b"), Duration.ZERO))
+            assertThatException().isThrownBy(() -> ask(shortTimeout, 1, electorate(2, "b"), Duration.ZERO))
                 .withMessageContaining("no response within 1500 ms");
             busy.rollback();
         }
-        assertThat(ask(hasty, READ)).isNotNull();
-        hasty.release();
-        assertThat(ask(hasty, READ)).isNotNull();
+        assertThat(ask(shortTimeout, READ)).isNotNull();
+        shortTimeout.release();
+        assertThat(ask(shortTimeout, READ)).isNotNull();
     }
 
 }

@@ -11,18 +11,21 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.Arbiter;
 import org.h2.jdbcx.JdbcConnectionPool;
 
-/** Databases of H2. */
+/** Creates H2 databases for tests. */
 public final class Databases {
 
     private Databases() {
     }
 
-    /** One in memory, for as long as the JVM lives. */
+    /** Create an in-memory database that lasts until the JVM exits. */
     public static DataSource inMemory() {
         return JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", "");
     }
 
-    /** Makes arbiters for members of a hub, which share a database in memory. */
+    /**
+     * Return a factory for the arbiters of a hub's members, which share one in-memory
+     * database.
+     */
     public static Supplier<Arbiter> arbiters(String hubId) {
         DataSource database = inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
@@ -30,7 +33,7 @@ public final class Databases {
         return () -> new JdbcArbiter(database, tables, hubId, Duration.ofSeconds(1));
     }
 
-    /** One in a file. */
+    /** Create a file-based database in the given directory. */
     public static JdbcConnectionPool inFile(Path directory) {
         return JdbcConnectionPool.create("jdbc:h2:file:" + directory.resolve("children"), "sa", "");
     }

@@ -18,7 +18,6 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An arbiter in H2. */
 class H2ArbiterTest extends ArbiterContract {
 
     @Override
@@ -26,7 +25,7 @@ class H2ArbiterTest extends ArbiterContract {
         return Databases.inMemory();
     }
 
-    /** Nobody can connect before it is back. */
+    /** A data source that blocks connection attempts until the outage ends. */
     private static final class Away extends DelegatingDataSource {
 
         private final CompletableFuture<Void> back = new CompletableFuture<>();
@@ -59,7 +58,7 @@ class H2ArbiterTest extends ArbiterContract {
     }
 
     @Test
-    void aDatabaseThatWasAwayIsNotLeftWithAConnectionForEachQuestion() {
+    void requestsDuringOutageDoNotLeakConnections() {
         DataSource database = database();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.createForArbiter(database);

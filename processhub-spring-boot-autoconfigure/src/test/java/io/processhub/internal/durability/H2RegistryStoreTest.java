@@ -27,7 +27,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** The registry in H2. */
 class H2RegistryStoreTest {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
@@ -101,7 +100,7 @@ class H2RegistryStoreTest {
         }
 
         @Test
-        void whileTheServerIsDownChangesAreRefusedAndAfterwardsTheyAreTaken() throws SQLException {
+        void writesFailWhileServerIsDownAndSucceedAfterRestart() throws SQLException {
             this.store.save(7, List.of(row("a", 1, 1, 1, 0)), List.of());
             this.server.stop();
             assertThatExceptionOfType(NotStoredException.class)
@@ -118,7 +117,7 @@ class H2RegistryStoreTest {
     }
 
     @Test
-    void aStoreOfOneLifeIsReadInTheNext(@TempDir Path directory) {
+    void recordsSurviveReopeningDatabase(@TempDir Path directory) {
         ChildRecord row = row("a", 1, 1, 1, 0);
         JdbcConnectionPool first = Databases.inFile(directory);
         TABLES.create(first);

@@ -2,7 +2,6 @@ package io.processhub.internal.durability;
 
 import javax.sql.DataSource;
 
-/** States in H2. */
 class H2StatesTest extends StatesContract {
 
     @Override

@@ -16,21 +16,24 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A database server that ends with the test, also when the test's JVM dies. Not as root,
- * under which such servers refuse to run, but then as the user that their package has
- * made.
+ * A database server process that ends with the test, even if the test's JVM dies.
+ * Database servers do not run as root, so a build running as root starts them as the user
+ * created by their package.
  */
 final class LocalServer {
 
-    /** Its first argument is the signal, the others are the command. */
+    /**
+     * A script that stops the server when standard input closes. Its first argument is
+     * the signal and the rest are the command.
+     */
     private static final String TETHER = "signal=$1; shift; \"$@\" </dev/null & server=$!;"
             + " trap 'kill -$signal $server; wait $server' EXIT; read -r end";
 
     private final Process process;
 
     /**
-     * Starts it.
-     * @param signal ends it as a crash does
+     * Start the server.
+     * @param signal the signal that terminates the server abruptly
      */
     LocalServer(String signal, List<String> program, Path log) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", TETHER, "sh", signal));
@@ -41,8 +44,8 @@ final class LocalServer {
     }
 
     /**
-     * Ends the server as a crash does. The shell that holds it takes note of its end: as
-     * long as nobody has, it counts as running.
+     * Kill the server to simulate a crash, and wait for the parent shell to reap it.
+     * Until then, the process still counts as running.
      */
     void kill() {
         try {
@@ -55,7 +58,9 @@ final class LocalServer {
         }
     }
 
-    /** The command with which a user runs a program. */
+    /**
+     * Build the command that runs a program, as the given user if the build runs as root.
+     */
     static List<String> as(String user, String program, String... arguments) {
         List<String> command = new ArrayList<>();
         if (isRoot()) {
@@ -66,7 +71,7 @@ final class LocalServer {
         return command;
     }
 
-    /** Gives a folder to the user of a server. */
+    /** Make the server's user the owner of a directory if the build runs as root. */
     static void give(Path folder, String user) throws IOException {
         if (isRoot()) {
             run(List.of("chown", user, folder.toString()));
@@ -83,7 +88,7 @@ final class LocalServer {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    /** On the path, or where Debian has it. */
+    /** Find a program on the path or in Debian's PostgreSQL directories. */
     static Optional<Path> program(String name) {
         Stream<Path> path = Arrays.stream(System.getenv("PATH").split(":")).map(Path::of);
         return Stream.concat(path, debian()).map((bin) -> bin.resolve(name)).filter(Files::isExecutable).findFirst();

@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A MariaDB server of the test's own, of the programs that are installed, on a free port
- * of loopback. MySQL's driver talks to it as it does to MySQL.
+ * A MariaDB server for one test class, started from the local installation on a free
+ * loopback port. It also accepts connections from the MySQL driver.
  */
 final class MariaDb implements AutoCloseable {
 
     private static final String MISSING = "not tested with MariaDB: mariadbd is not installed"
-            + " (.ci/tools installs it where it may; Debian: mariadb-server)";
+            + " (.ci/tools installs it if permitted; Debian: mariadb-server)";
 
     private final Path directory;
 
@@ -30,7 +30,7 @@ final class MariaDb implements AutoCloseable {
 
     private final LocalServer server;
 
-    /** Starts it; the test is skipped, and says so, if it is not installed. */
+    /** Start the server, or skip the test with a message if MariaDB is not installed. */
     static MariaDb startOrSkip() {
         assumeThat(LocalServer.program("mariadbd").isPresent()).as(MISSING).isTrue();
         return new MariaDb();
@@ -59,7 +59,9 @@ final class MariaDb implements AutoCloseable {
         new JdbcTemplate(database("mariadb", "")).execute("create database hub");
     }
 
-    /** By one of the two drivers, {@code mariadb} or {@code mysql}. */
+    /**
+     * Return a data source that uses the given driver, {@code mariadb} or {@code mysql}.
+     */
     DataSource database(String driver) {
         return database(driver, "hub");
     }

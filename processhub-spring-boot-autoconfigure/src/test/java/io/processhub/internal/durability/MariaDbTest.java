@@ -6,7 +6,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 
-/** The registry, states and the arbiter in MariaDB, and by the driver of MySQL. */
+/**
+ * Runs the registry, state and arbiter contracts on MariaDB, with both the MariaDB and
+ * the MySQL driver.
+ */
 class MariaDbTest {
 
     @AutoClose

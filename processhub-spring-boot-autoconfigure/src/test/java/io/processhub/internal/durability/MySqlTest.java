@@ -8,8 +8,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 
 /**
- * The registry, states and the arbiter in MySQL, with the driver options that change how
- * parameters are sent and how rows are counted.
+ * Runs the registry, state and arbiter contracts on MySQL, with the driver options that
+ * change how parameters are sent and how rows are counted.
  */
 class MySqlTest {
 

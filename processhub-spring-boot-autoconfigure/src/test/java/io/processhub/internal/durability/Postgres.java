@@ -17,13 +17,13 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A PostgreSQL server of the test's own, of the programs that are installed, on a free
- * port of loopback.
+ * A PostgreSQL server for a test, started from the local installation on a free loopback
+ * port.
  */
 public final class Postgres implements AutoCloseable {
 
     private static final String MISSING = "not tested with PostgreSQL: initdb and postgres are not installed"
-            + " (.ci/tools installs them where it may; Debian: postgresql)";
+            + " (.ci/tools installs them if permitted; Debian: postgresql)";
 
     private final Path directory;
 
@@ -31,7 +31,9 @@ public final class Postgres implements AutoCloseable {
 
     private LocalServer server;
 
-    /** Starts it; the test is skipped, and says so, if it is not installed. */
+    /**
+     * Start the server, or skip the test with a message if PostgreSQL is not installed.
+     */
     public static Postgres startOrSkip() {
         assumeThat(LocalServer.program("initdb").isPresent() && LocalServer.program("postgres").isPresent()).as(MISSING)
             .isTrue();
@@ -70,12 +72,12 @@ public final class Postgres implements AutoCloseable {
         new JdbcTemplate(database()).execute("select pg_reload_conf()");
     }
 
-    /** Ends the server as a crash does. */
+    /** Kill the server to simulate a crash. */
     public void kill() {
         this.server.kill();
     }
 
-    /** Starts it again, with the same data on the same port. */
+    /** Restart the server with the same data and port. */
     public void restart() {
         try {
             this.server = startServer();

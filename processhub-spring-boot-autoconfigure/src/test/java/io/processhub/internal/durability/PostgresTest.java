@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** The registry and states in PostgreSQL. */
+/** Runs the registry, state and arbiter contracts on PostgreSQL. */
 class PostgresTest {
 
     @AutoClose
@@ -33,7 +33,7 @@ class PostgresTest {
         postgres = Postgres.startOrSkip();
     }
 
-    /** Many applications set this flag, for speed. */
+    /** Many applications enable this driver option for performance. */
     private static DataSource rewritingBatches() {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(postgres.url() + "&reWriteBatchedInserts=true");
@@ -41,7 +41,7 @@ class PostgresTest {
     }
 
     @Test
-    void tablesThatARoleMayNotReadAreNotMissing() {
+    void unreadableTablesAreNotReportedAsMissing() {
         DurableTables tables = new DurableTables("GUARDED_");
         tables.create(postgres.database());
         new JdbcTemplate(postgres.database()).execute("create role stranger login");
@@ -102,7 +102,7 @@ class PostgresTest {
         }
 
         @Test
-        void aCrashOfTheServerRefusesChangesAndLosesNoneThatWasTaken() {
+        void serverCrashRejectsWritesAndLosesNoCommittedWrite() {
             JdbcRegistryStore store = new JdbcRegistryStore(postgres.database(),
                     new DurableTables(DurableTables.PREFIX), "hub", Set.of(), Duration.ofSeconds(5));
             store.save(7, List.of(row("a", 1, 1, 1, 0)), List.of());

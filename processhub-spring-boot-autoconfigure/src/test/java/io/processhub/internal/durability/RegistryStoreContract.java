@@ -31,7 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What a store of the registry promises, whatever database it uses. */
+/** Tests that the registry store must pass on every supported database. */
 abstract class RegistryStoreContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
@@ -62,7 +62,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void idsThatDifferOnlyInCaseOrInABlankAtTheEndAreDifferent() {
+    void idsDifferingInCaseOrTrailingSpaceAreDistinct() {
         write(row("a", 1, 1, 1, 0), row("A", 1, 1, 1, 0), row("a ", 1, 1, 1, 0), row("ä", 1, 1, 1, 0));
         assertThat(this.store.load(7)).extracting((row) -> row.key().value())
             .containsExactlyInAnyOrder("a", "A", "a ", "ä");
@@ -73,7 +73,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void aRowComesBackWithAllThatItsSpecSaysAndWithoutItsClaims() {
+    void recordIsLoadedWithFullSpecAndWithoutClaims() {
         ChildSpec spec = ChildSpec.of("EUR/USD ☂ 𝄞", "price-feed", new Json("{\"rate\": 0.1000000000000000000001}"))
             .tag("fx")
             .tag("spot")
@@ -92,21 +92,21 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void aStoppedChildComesBackAsItWas() {
+    void stoppedChildSurvivesRoundTrip() {
         write(row("a", 5, 3, 1, 1234));
         assertThat(this.store.load(7)).singleElement()
             .isEqualTo(new ChildRecord(row("a", 5, 3, 1, 1234).spec(), 5, 3, List.of(), 1, 1234));
     }
 
     @Test
-    void aNewerRowReplacesAnOlderOneOfAWholeBatch() {
+    void newerRowsReplaceOlderOnesInBatch() {
         write(IntStream.range(0, 1000).mapToObj((i) -> row("a" + i, 5, 1, 1, 0)).toArray(ChildRecord[]::new));
         write(IntStream.range(500, 1500).mapToObj((i) -> row("a" + i, 5, 2, 1, 99)).toArray(ChildRecord[]::new));
         assertThat(this.store.load(7)).hasSize(1500).filteredOn(ChildRecord::isRemoved).hasSize(1000);
     }
 
     @Test
-    void anOlderRowIsRefusedAndNothingOfItsBatchIsWritten() {
+    void olderRowIsRejectedAndItsBatchRolledBack() {
         write(row("b", 6, 1, 2, 0));
         assertThatExceptionOfType(NotStoredException.class)
             .isThrownBy(() -> this.store.save(7, List.of(row("a", 1, 1, 1, 0), row("b", 5, 9, 1, 0)), List.of()))
@@ -115,7 +115,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void aStopReplacesTheStartWhateverItsVersionButAStartNoStopOfItsEpoch() {
+    void stopReplacesStartOfSameEpochButNotViceVersa() {
         write(row("a", 5, 3, 1, 0));
         write(row("a", 5, 0, 1, 77));
         assertThat(this.store.load(7)).allMatch(ChildRecord::isRemoved);
@@ -164,7 +164,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void whatIsForgottenIsGoneUnlessANewerRowHasTakenItsPlace() {
+    void deleteRemovesRowUnlessNewerOneReplacedIt() {
         write(row("a", 5, 3, 1, 99), row("b", 6, 1, 2, 0), row("c", 5, 3, 1, 99));
         this.store.save(7, List.of(), List.of(row("a", 5, 3, 1, 99), row("b", 5, 3, 1, 99)));
         assertThat(this.store.load(7)).extracting(ChildRecord::key)
@@ -172,7 +172,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void aStopOfAChildOfTheConfigurationIsKept() {
+    void stopOfConfiguredChildIsRetained() {
         JdbcRegistryStore keeping = store(Set.of(ChildKey.of("a")));
         keeping.save(7, List.of(row("a", 5, 3, 1, 99), row("b", 5, 3, 1, 99), row("c", 5, 3, 1, 0)), List.of());
         keeping.save(7, List.of(), List.of(row("a", 5, 3, 1, 99), row("b", 5, 3, 1, 99)));
@@ -183,7 +183,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void hubsThatShareATableDoNotMeet() {
+    void hubsSharingTableAreIsolated() {
         write(row("a", 5, 1, 1, 0));
         JdbcRegistryStore other = new JdbcRegistryStore(this.database, TABLES, "other", Set.of(),
                 Duration.ofSeconds(30));
@@ -194,7 +194,7 @@ abstract class RegistryStoreContract {
     }
 
     @Test
-    void whatTheDatabaseCannotTakeIsRefusedAndTheNextIsTaken() {
+    void oversizedValueIsRejectedAndNextWriteSucceeds() {
         ChildSpec tooLong = ChildSpec.of("a", "t".repeat(256), null);
         assertThatExceptionOfType(NotStoredException.class)
             .isThrownBy(() -> write(row("b", 1, 1, 1, 0), new ChildRecord(tooLong, 1, 1, List.of(), 1, 0)))

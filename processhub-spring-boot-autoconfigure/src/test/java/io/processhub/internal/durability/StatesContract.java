@@ -28,7 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a store of states promises, whatever database it uses. */
+/** Tests that the state store must pass on every supported database. */
 abstract class StatesContract {
 
     private static final ChildKey KEY = ChildKey.of("EUR/USD");
@@ -65,7 +65,7 @@ abstract class StatesContract {
     }
 
     @Test
-    void aStateComesBackAsItWas() {
+    void stateSurvivesRoundTrip() {
         save(state(Long.MIN_VALUE + 1, 1L << 52, 3, (byte) 0, (byte) -1, (byte) 127));
         assertThat(load()).usingRecursiveComparison()
             .isEqualTo(state(Long.MIN_VALUE + 1, 1L << 52, 3, (byte) 0, (byte) -1, (byte) 127));
@@ -80,18 +80,18 @@ abstract class StatesContract {
         assertThat(load().bytes()).containsExactly(4);
         save(state(1, 6, 1, (byte) 6));
         save(state(1, 5, 9, (byte) 9));
-        assertThat(load().bytes()).as("a zombie is refused").containsExactly(6);
+        assertThat(load().bytes()).as("a write from an older epoch is ignored").containsExactly(6);
     }
 
-    /** The other side of a split may write at the same moment. */
+    /** The other side of a network partition may write concurrently. */
     @Test
-    void aNewerStateThatIsJustBeingWrittenStays() throws SQLException {
+    void concurrentlyWrittenNewerStateIsNotOverwritten() throws SQLException {
         save(state(1, 5, 1, (byte) 5));
         try (Connection other = this.database.getConnection()) {
             other.setAutoCommit(false);
             other.createStatement().executeUpdate("update PROCESSHUB_STATE set epoch = 7");
             CompletableFuture<Void> older = CompletableFuture.runAsync(() -> save(state(1, 6, 1, (byte) 6)));
-            assertThat(older).as("waits")
+            assertThat(older).as("waits for the row lock")
                 .failsWithin(Duration.ofMillis(300))
                 .withThrowableOfType(TimeoutException.class);
             other.commit();
@@ -134,7 +134,7 @@ abstract class StatesContract {
     void manyLargeStatesAreWrittenAtOnce() {
         Map<ChildKey, StoredState> many = new HashMap<>();
         byte[] large = new byte[1 << 20];
-        // only filling that cannot be compressed, so one seed is as good as all
+        // This is only incompressible filler, so a fixed seed is sufficient.
         new Random(1).nextBytes(large);
         for (int i = 0; i < 12; i++) {
             many.put(ChildKey.of("child-" + i), state(1, 1, 1, large));
@@ -147,14 +147,14 @@ abstract class StatesContract {
     }
 
     @Test
-    void whatIsForgottenIsGone() {
+    void deletedStateIsNotLoaded() {
         save(state(1, 5, 3, (byte) 3));
         this.states.forget(List.of(KEY, ChildKey.of("other")));
         assertThat(this.states.load(KEY)).isNull();
     }
 
     @Test
-    void hubsThatShareATableDoNotMeet() {
+    void hubsSharingTableAreIsolated() {
         save(state(1, 5, 3, (byte) 3));
         JdbcStates other = new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "other",
                 Duration.ofSeconds(30));

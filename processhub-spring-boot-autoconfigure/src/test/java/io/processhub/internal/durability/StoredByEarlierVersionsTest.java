@@ -30,14 +30,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 /**
- * What an earlier version has stored is read whole. Each version whose tables differ adds
- * a database of its own.
+ * Checks that data stored by earlier versions is read completely. Add a database dump for
+ * each release that changes the tables.
  */
 class StoredByEarlierVersionsTest {
 
     private static final String HUB = "uptime-monitor";
 
-    /** More than there are. */
+    /** An upper bound for the number of buckets. */
     private static final int BUCKETS = 1024;
 
     private static DataSource open(String script) throws Exception {
@@ -52,7 +52,7 @@ class StoredByEarlierVersionsTest {
     }
 
     @Test
-    void childrenAndStatesOfTheFirstTablesAreRead() throws Exception {
+    void childrenAndStatesOf38d1d94AreRead() throws Exception {
         DataSource database = open("/released/durable-h2-38d1d94.sql");
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.create(database);

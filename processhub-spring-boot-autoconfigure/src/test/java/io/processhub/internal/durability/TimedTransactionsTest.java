@@ -30,7 +30,7 @@ class TimedTransactionsTest {
     private static final Duration LIMIT = Duration.ofMillis(300);
 
     @Test
-    void aDatabaseThatHangsIsWaitedForOnceAndThenRefusesAtOnceForAMoment() throws IOException {
+    void hangingDatabaseTimesOutOnceAndThenFailsFast() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             JdbcDataSource hanging = new JdbcDataSource();
             hanging.setUrl("jdbc:h2:tcp://127.0.0.1:" + silent.getLocalPort() + "/test");
@@ -45,10 +45,13 @@ class TimedTransactionsTest {
         }
     }
 
-    /** PostgreSQL would answer by a statement more in each transaction. */
+    /**
+     * On PostgreSQL, querying the isolation level costs an extra statement per
+     * transaction.
+     */
     @Test
-    void nobodyAsksForTheIsolationWhereItIsRightAnyway() {
-        List<String> asked = new CopyOnWriteArrayList<>();
+    void isolationLevelIsNotQueriedWhenDefaultIsSufficient() {
+        List<String> invoked = new CopyOnWriteArrayList<>();
         DataSource database = new DelegatingDataSource(Databases.inMemory()) {
 
             @Override
@@ -56,7 +59,7 @@ class TimedTransactionsTest {
                 Connection connection = super.getConnection();
                 return (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(),
                         new Class<?>[] { Connection.class }, (proxy, method, arguments) -> {
-                            asked.add(method.getName());
+                            invoked.add(method.getName());
                             return method.invoke(connection, arguments);
                         });
             }
@@ -64,11 +67,11 @@ class TimedTransactionsTest {
         };
         new TimedTransactions(database, Duration.ofSeconds(30))
             .write(() -> new JdbcTemplate(database).execute("create table t (id int)"));
-        assertThat(asked).contains("commit").doesNotContain("getTransactionIsolation");
+        assertThat(invoked).contains("commit").doesNotContain("getTransactionIsolation");
     }
 
     @Test
-    void whatTookTooLongIsRolledBackWhenItComesThatFar() throws SQLException {
+    void timedOutTransactionIsRolledBackWhenItResumes() throws SQLException {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
         JdbcConnectionPool one = JdbcConnectionPool.create(url, "sa", "");
         one.setMaxConnections(1);
@@ -88,7 +91,8 @@ class TimedTransactionsTest {
             }));
             locking.rollback();
         }
-        // the only connection is free again when the late transaction has ended
+        // The pool's only connection becomes available when the timed-out transaction
+        // ends.
         assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(0);
         await().atMost(Duration.ofSeconds(30))
             .ignoreExceptions()

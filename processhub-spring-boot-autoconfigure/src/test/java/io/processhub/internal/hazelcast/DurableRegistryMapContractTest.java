@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 
-/** A map that is kept in a database keeps the promises of all maps. */
+/** Runs the registry map contract against a map that is backed by a database. */
 @NullUnmarked
 class DurableRegistryMapContractTest extends RegistryMapContract {
 

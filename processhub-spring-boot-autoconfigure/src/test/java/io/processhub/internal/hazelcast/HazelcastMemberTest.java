@@ -37,7 +37,7 @@ import static org.awaitility.Awaitility.await;
 class HazelcastMemberTest {
 
     @Test
-    void aTakenPortIsToldByItsNumberAndNothingIsLeftBehind() throws IOException {
+    void portInUseIsReportedAndNothingLeaks() throws IOException {
         int port = FreePorts.first(1);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 10)
             .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port));
@@ -48,7 +48,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void aTakenRangeOfPortsIsToldByItsNumbersAndNothingIsLeftBehind() throws IOException {
+    void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
         int port = FreePorts.first(2);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
         try (ServerSocket first = Members.listen(port); ServerSocket second = Members.listen(port + 1)) {
@@ -67,7 +67,10 @@ class HazelcastMemberTest {
             .untilAsserted(() -> assertThat(before).containsAll(instancesWithThreads()));
     }
 
-    /** Their names: other tests of this JVM may have left members with contexts. */
+    /**
+     * Return the names of the instances that have threads. Cached contexts of other tests
+     * may still run members in this JVM.
+     */
     private static Set<String> instancesWithThreads() {
         return Thread.getAllStackTraces()
             .keySet()
@@ -79,7 +82,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void anAddressThatIsNotOursIsNotATakenPort() {
+    void nonLocalBindAddressIsNotReportedAsPortInUse() {
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FreePorts.first(1), 1));
         endpoint(config).getInterfaces().clear().addInterface("192.0.2.1").setEnabled(true);
         Set<HazelcastInstance> running = Hazelcast.getAllHazelcastInstances();
@@ -88,7 +91,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void aMemberAloneJoinsNobody() {
+    void singleModeMemberJoinsNoCluster() {
         try (Members others = new Members(1)) {
             HazelcastSettings alone = others.settings.withJoin(HazelcastSettings.Join.SINGLE, List.of());
             HazelcastInstance member = HazelcastMember.start(alone);
@@ -102,7 +105,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void membersMeetOnAddressesOfVersionSix() {
+    void membersJoinOverIpv6() {
         HazelcastSettings settings = HazelcastSettings.DEFAULT;
         int port = FreePorts.first(2);
         settings = new HazelcastSettings("six-" + port, "::1", port, 2, settings.join(), List.of(), 1,
@@ -121,9 +124,11 @@ class HazelcastMemberTest {
         }
     }
 
-    /** As a web server does, or a member that a debugger holds. */
+    /**
+     * The silent socket stands for a web server, or for a member suspended by a debugger.
+     */
     @Test
-    void whoAcceptsConnectionsAndSaysNothingDoesNotHoldUpTheStart() throws IOException {
+    void silentListenerDoesNotBlockStartup() throws IOException {
         int port = FreePorts.first(2);
         try (ServerSocket silent = Members.listen(port)) {
             HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("beside-" + port)
@@ -153,9 +158,12 @@ class HazelcastMemberTest {
         }
     }
 
-    /** The later one has to merge into the other, and does not look for it. */
+    /**
+     * The second member has to merge into the first, but does not scan the first one's
+     * port.
+     */
     @Test
-    void membersOfOneMachineMeetThoughOnlyOneLooksWhereTheOtherIs() {
+    void localMembersMergeWhenOnlyOneScansPortOfTheOther() {
         int port = FreePorts.first(5);
         HazelcastSettings settings = HazelcastSettings.DEFAULT;
         settings = new HazelcastSettings("apart-" + port, settings.bindAddress(), port, 5, settings.join(), List.of(),
@@ -173,9 +181,9 @@ class HazelcastMemberTest {
         }
     }
 
-    /** Local, so that it arrives as an attacker's bytes would: by Java serialisation. */
+    /** The gadget uses Java serialization, as an attacker's payload would. */
     @Test
-    void objectsOfArbitraryClassesDoNotComeIn() {
+    void arbitraryClassesAreNotDeserialized() {
         try (Members members = new Members(2)) {
             members.get(0).<Integer, Object>getMap("anything").put(1, new Gadget());
             assertThatThrownBy(() -> members.get(1).<Integer, Object>getMap("anything").get(1))
@@ -185,7 +193,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void exceptionsOfHazelcastAndTheJdkDoComeIn() {
+    void hazelcastAndJdkExceptionsAreDeserialized() {
         try (Members members = new Members(1)) {
             members.get(0).<Integer, Object>getMap("anything").put(1, new IllegalStateException("text"));
             assertThat(members.get(0).<Integer, Object>getMap("anything").get(1))
@@ -194,7 +202,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void ourOwnMembersLackNothing() {
+    void embeddedMemberMeetsAllRequirements() {
         try (Members members = new Members(1)) {
             assertThat(HazelcastRequirements.missingFrom(members.get(0))).isEmpty();
             assertThat(HazelcastRequirements.versionWarning(members.get(0))).isNull();
@@ -202,7 +210,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void whatAForeignMemberLacksIsSaid() {
+    void unmetRequirementsOfExternalInstanceAreListed() {
         HazelcastInstance foreign = HazelcastMember.start(foreignConfig());
         try {
             assertThat(HazelcastRequirements.missingFrom(foreign)).hasSize(5)
@@ -218,7 +226,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void aCompletedForeignConfigurationLacksNothing() {
+    void completedExternalConfigurationMeetsAllRequirements() {
         HazelcastInstance foreign = HazelcastMember.start(HazelcastConfigs.complete(foreignConfig()));
         try {
             assertThat(HazelcastRequirements.missingFrom(foreign)).isEmpty();
@@ -229,7 +237,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void completionLeavesWhatTheApplicationHasSet() {
+    void completionPreservesApplicationSettings() {
         MapConfig own = new MapConfig(HazelcastConfigs.registryName("*")).setBackupCount(3)
             .setInMemoryFormat(InMemoryFormat.OBJECT);
         Config config = HazelcastConfigs.complete(foreignConfig().addMapConfig(own));
@@ -248,7 +256,7 @@ class HazelcastMemberTest {
     }
 
     @Test
-    void settingsThatCannotWorkAreRefused() {
+    void invalidSettingsAreRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> HazelcastSettings.DEFAULT.withPorts(70_000, 1))
             .withMessage("port: 70000 (expected: 1 to 65535)");
         assertThatIllegalArgumentException()

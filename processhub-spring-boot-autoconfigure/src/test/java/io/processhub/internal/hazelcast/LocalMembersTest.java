@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Only where somebody listens can there be a member. */
+/** Tests that only ports with a listener are offered as member addresses. */
 class LocalMembersTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "127.0.0.1", "::1" })
-    void somebodyListensThere(String address) throws IOException {
+    void listeningPortIsIncluded(String address) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(address))) {
             int port = socket.getLocalPort();
             String host = address.contains(":") ? "[" + address + "]" : address;
@@ -28,21 +28,21 @@ class LocalMembersTest {
     }
 
     @Test
-    void othersMayBeAdded() {
+    void explicitMembersCanBeAdded() {
         assertThat(new LocalMembers("127.0.0.1", 5701, 0).addMember("10.0.0.7:5701").getMembers())
             .containsExactly("10.0.0.7:5701");
     }
 
-    /** Hazelcast finds out which address it is. */
+    /** Hazelcast resolves the pattern to an address itself. */
     @Test
-    void aPatternIsNotAsked() {
+    void addressPatternIsNotProbed() {
         assertThat(new LocalMembers("10.0.0.*", 5701, 2).getMembers()).containsExactly("10.0.0.*:5701",
                 "10.0.0.*:5702");
     }
 
     @ParameterizedTest
     @CsvSource({ "5701, 5701, 5702", "5703, 5701, 5704", "6701, 6701, 6702" })
-    void whoHasOneOfTheUsualPortsLooksAtThoseBeforeIt(int port, int first, int last) {
+    void memberOnDefaultPortRangeAlsoScansLowerPorts(int port, int first, int last) {
         HazelcastSettings settings = HazelcastSettings.DEFAULT;
         settings = new HazelcastSettings("local", "10.0.0.*", port, 2, settings.join(), List.of(), 1,
                 settings.heartbeatInterval(), settings.heartbeatTimeout(), settings.mergeInterval(),
@@ -52,7 +52,7 @@ class LocalMembersTest {
     }
 
     @Test
-    void whoComesAndGoesIsNoticed() throws IOException {
+    void closedPortIsNoLongerIncluded() throws IOException {
         ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         LocalMembers members = new LocalMembers("127.0.0.1", socket.getLocalPort(), 1);
         assertThat(members.getMembers()).hasSize(1);

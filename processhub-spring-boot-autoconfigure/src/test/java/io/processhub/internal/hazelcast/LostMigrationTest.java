@@ -23,12 +23,15 @@ import org.junit.jupiter.api.Test;
 
 import static org.awaitility.Awaitility.await;
 
-/** Some partitions are on their way to a newcomer when the network fails for a moment. */
+/** Tests a brief network failure while partitions are migrating to a joining member. */
 class LostMigrationTest {
 
     private static final Duration SOON = Duration.ofSeconds(40);
 
-    /** As many as are on their way at a time; some of them have children. */
+    /**
+     * The number of concurrent partition migrations. Some of these partitions hold
+     * children.
+     */
     private static final int AT_ONCE = 10;
 
     private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
@@ -41,25 +44,25 @@ class LostMigrationTest {
     }
 
     @Test
-    void allChildrenCanBeStartedAndMovedAgainSoon() {
-        HazelcastInstance eldest = start();
-        HazelcastRegistryMap map = new HazelcastRegistryMap(eldest, "hub");
-        List<RegistryCommand> questions = IntStream.range(0, 1000)
+    void registryAcceptsCommandsSoonAfterLostMigrations() {
+        HazelcastInstance oldest = start();
+        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub");
+        List<RegistryCommand> commands = IntStream.range(0, 1000)
             .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
             .toList();
-        await().atMost(SOON).until(() -> isAnswered(map, questions));
-        PacketFiltersUtil.setCustomFilter(eldest, new LosesFirstMigrations());
+        await().atMost(SOON).until(() -> isAnswered(map, commands));
+        PacketFiltersUtil.setCustomFilter(oldest, new LosesFirstMigrations());
         start();
         await().atMost(SOON).until(() -> this.lost.get() >= AT_ONCE);
-        await().atMost(SOON).until(() -> isAnswered(map, questions));
+        await().atMost(SOON).until(() -> isAnswered(map, commands));
     }
 
     private HazelcastInstance start() {
         return this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT));
     }
 
-    private static boolean isAnswered(HazelcastRegistryMap map, List<RegistryCommand> questions) throws Exception {
-        return map.apply(questions)
+    private static boolean isAnswered(HazelcastRegistryMap map, List<RegistryCommand> commands) throws Exception {
+        return map.apply(commands)
             .toCompletableFuture()
             .handle((rows, failure) -> failure == null)
             .get(30, TimeUnit.SECONDS);

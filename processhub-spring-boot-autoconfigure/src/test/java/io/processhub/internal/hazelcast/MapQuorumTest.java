@@ -38,7 +38,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-/** Registry maps that refuse writes where too few nodes are together. */
+/**
+ * Tests the split-brain protection that rejects registry writes when too few nodes are
+ * connected.
+ */
 @NullUnmarked
 class MapQuorumTest {
 
@@ -58,7 +61,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void writesAreRefusedBelowTheNumberAndWorkFromItOn() {
+    void writesAreRejectedBelowQuorumAndAcceptedAtQuorum() {
         HazelcastInstance first = start(new MapQuorum(2));
         assertRefused(first, "alone");
         HazelcastInstance second = start(new MapQuorum(2));
@@ -71,7 +74,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void afterTheFirstLookWritesWorkAtOnce() throws Exception {
+    void writesSucceedImmediatelyAfterFirstQuorumCheck() throws Exception {
         MapQuorum quorum = new MapQuorum(1);
         HazelcastInstance member = start(quorum);
         MapProtection.awaitFirstLook(member, "hub", quorum);
@@ -79,7 +82,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void nobodyWaitsForAFirstLookThatRefuses() {
+    void firstQuorumCheckIsNotAwaitedIfItWouldFail() {
         MapQuorum quorum = new MapQuorum(2);
         HazelcastInstance member = start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "60")
             .setProperty(HazelcastHeartbeat.TIMEOUT, "180"));
@@ -88,7 +91,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void readsWorkAllTheSame() throws Exception {
+    void readsSucceedWithoutQuorum() throws Exception {
         HazelcastInstance member = start(new MapQuorum(2));
         HazelcastRegistryMap map = new HazelcastRegistryMap(member, "hub");
         assertThat(
@@ -97,7 +100,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void theNumberMayChangeAtAnyTime() {
+    void quorumSizeCanChangeAtRuntime() {
         MapQuorum quorum = new MapQuorum(1);
         HazelcastInstance member = start(quorum);
         awaitWrite(member, "enough");
@@ -108,7 +111,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void eachHubOfANodeHasANumberOfItsOwn() throws Exception {
+    void eachHubHasItsOwnQuorumSize() throws Exception {
         Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", new MapQuorum(1));
         HazelcastInstance member = start(HazelcastConfigs.protect(config, "other", new MapQuorum(2)));
         awaitWrite(member, "a");
@@ -118,7 +121,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void aSideWithoutTheNumberWritesNothingDuringASplitAndTheMergeWorks() {
+    void sideWithoutQuorumCannotWriteAndMergesAfterSplit() {
         HazelcastInstance winner = this.factory.newHazelcastInstance(config(new MapQuorum(1)));
         HazelcastInstance loser = this.factory.newHazelcastInstance(config(new MapQuorum(2)));
         awaitWrite(winner, "shared");
@@ -137,7 +140,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void whatTheApplicationHasSetForTheMapStays() {
+    void applicationMapSettingsArePreserved() {
         MapConfig own = new MapConfig(HazelcastConfigs.registryName("hub")).setBackupCount(2)
             .setSplitBrainProtectionName("own");
         Config config = HazelcastConfigs.protect(new Config().addMapConfig(own), "hub", new MapQuorum(2));
@@ -149,7 +152,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void theMapIsProtectedInAdditionToAllElseThatIsSetForIt() {
+    void protectionIsAddedToExistingMapSettings() {
         Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", new MapQuorum(2));
         MapConfig map = config.findMapConfig(HazelcastConfigs.registryName("hub"));
         assertThat(map.getSplitBrainProtectionName()).isEqualTo(HazelcastConfigs.registryName("hub"));
@@ -159,7 +162,7 @@ class MapQuorumTest {
     }
 
     @Test
-    void anInstanceWithoutProtectionIsWarnedOf() {
+    void unprotectedMapCausesWarning() {
         HazelcastInstance member = start(config(new MapQuorum(1)));
         assertThat(HazelcastRequirements.protectionWarning(member, "hub")).isNull();
         assertThat(HazelcastRequirements.protectionWarning(member, "other"))
@@ -190,7 +193,8 @@ class MapQuorumTest {
     }
 
     /**
-     * Hazelcast looks at each heartbeat only, for the first time one after the start.
+     * Wait until a write succeeds. Hazelcast evaluates the quorum only on heartbeats,
+     * first one interval after startup.
      */
     private static void awaitWrite(HazelcastInstance member, String key) {
         await().atMost(SOON)
@@ -207,7 +211,10 @@ class MapQuorumTest {
             .getFirst();
     }
 
-    /** Of both members, as each knows the rows of its own partitions only. */
+    /**
+     * Collect the keys from all given members, because each scans only its own
+     * partitions.
+     */
     private static List<String> keys(HazelcastInstance... members) throws Exception {
         List<String> keys = new ArrayList<>();
         for (HazelcastInstance member : members) {

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What Hazelcast logs beside an application whose loggers let everything pass. */
+/**
+ * Tests which Hazelcast messages are logged when the application's log levels suppress
+ * nothing.
+ */
 class MemberLogTest {
 
     private static final String PARTITIONS = "com.hazelcast.internal.partition.operation.PromotionCommitOperation";
@@ -60,13 +63,13 @@ class MemberLogTest {
     }
 
     @Test
-    void aMemberOfOurOwnStartsAndEndsInSilenceUnlessSomebodyAsks() {
+    void embeddedMemberLogsNoInfoUnlessRequested() {
         assertThat(linesOf(own())).isEmpty();
         assertThat(linesOf(HazelcastConfigs.tellAll(own()))).isNotEmpty();
     }
 
     @Test
-    void othersInTheJvmLogAsTheyLike() {
+    void otherInstancesInJvmAreNotFiltered() {
         HazelcastInstance own = HazelcastMember.start(own());
         try {
             Config foreign = new Config("foreign").setProperty("hazelcast.logging.type", "slf4j");
@@ -81,14 +84,14 @@ class MemberLogTest {
     }
 
     @Test
-    void whatFailsBecauseTheMemberEndsIsNoError() {
+    void failureCausedByShutdownIsSuppressed() {
         LogRecord promotion = line(Level.SEVERE, PARTITIONS, "Promotion of 135 partitions failed.");
         assertThat(MemberLog.isWorthTelling(promotion, true)).isTrue();
         assertThat(MemberLog.isWorthTelling(promotion, false)).isFalse();
     }
 
     @Test
-    void whatFailsBecauseAnotherMemberHasLeftIsNoErrorEither() {
+    void failureCausedByDepartedMemberIsSuppressed() {
         LogRecord commit = line(Level.SEVERE, PARTITIONS, "Promotion commit to [127.0.0.1]:5701 failed");
         commit.setThrown(new ExecutionException(
                 new IllegalStateException("Caller is not master node! Caller: [127.0.0.1]:5702, Master: null")));
@@ -96,14 +99,14 @@ class MemberLogTest {
     }
 
     @Test
-    void whatIsNotStoredAtTheEndIsOne() {
+    void storeFailureDuringShutdownIsLogged() {
         LogRecord store = line(Level.SEVERE, "com.hazelcast.map.impl.mapstore.writebehind.StoreWorker", "lost");
         assertThat(MemberLog.isWorthTelling(store, false)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
-    void anAnswerThatComesTooLateIsNoReasonForAWarning(boolean running) {
+    void lateResponseWarningIsSuppressed(boolean running) {
         assertThat(MemberLog.isWorthTelling(line(Level.WARNING, "com.hazelcast.spi.impl.operationservice.Operations",
                 "Future.complete(Object) on completed future. Request: …"), running))
             .isFalse();
@@ -119,7 +122,7 @@ class MemberLogTest {
     }
 
     @Test
-    void whatAMergeTriesAgainIsNoError() {
+    void mergeFailureIsSuppressedIfItIsRetried() {
         assertThat(MemberLog
             .isWorthTelling(line(Level.SEVERE, "com.hazelcast.internal.cluster.impl.operations.LockClusterStateOp",
                     "Still have pending migration tasks, cannot lock cluster state! New state: …"), true))

@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 class MemberPortProbeTest {
 
-    /** Somebody who says the same to everyone. */
+    /** Start a server that sends the same text on every connection. */
     private static ServerSocket somebody(String address, String word) throws IOException {
         ServerSocket socket = new ServerSocket(0, 5, InetAddress.ofLiteral(address));
         Thread.startVirtualThread(() -> {
@@ -31,7 +31,7 @@ class MemberPortProbeTest {
                     caller.getOutputStream().write(word.getBytes(US_ASCII));
                 }
                 catch (IOException ex) {
-                    // the test is over
+                    // The test has closed the socket.
                 }
             }
         });
@@ -44,24 +44,24 @@ class MemberPortProbeTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void whoSaysSomethingElseIsLeftOutAndNamedOnce(CapturedOutput output) throws IOException {
+    void nonMemberPortIsExcludedAndLoggedOnce(CapturedOutput output) throws IOException {
         try (ServerSocket member = somebody("127.0.0.1", "HZC");
                 ServerSocket another = somebody("::1", "HZC");
                 ServerSocket stranger = somebody("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
             Address absent = new Address("127.0.0.1", FreePorts.first(1));
             List<Address> all = List.of(address(member), address(another), address(stranger), absent);
-            MemberPortProbe greeting = new MemberPortProbe();
-            assertThat(greeting.withoutStrangers(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
+            MemberPortProbe probe = new MemberPortProbe();
+            assertThat(probe.withoutStrangers(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
                     address(another), absent);
-            assertThat(greeting.withoutStrangers(all, Duration.ZERO)).hasSize(3);
+            assertThat(probe.withoutStrangers(all, Duration.ZERO)).hasSize(3);
             await().untilAsserted(
                     () -> assertThat(output).containsOnlyOnce("on port " + stranger.getLocalPort() + " of 127.0.0.1"));
         }
     }
 
-    /** It is paused, and the only one. */
+    /** Simulates that the only existing member is paused. */
     @Test
-    void aMemberThatKeepsSilentAtFirstIsWaitedForIfNoOtherAnswers() throws IOException {
+    void initiallySilentMemberIsAwaitedIfNoOtherResponds() throws IOException {
         List<Socket> unanswered = new CopyOnWriteArrayList<>();
         try (ServerSocket member = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread.startVirtualThread(() -> {
@@ -76,12 +76,12 @@ class MemberPortProbeTest {
                         }
                     }
                     catch (IOException ex) {
-                        // the test is over
+                        // The test has closed the socket.
                     }
                 }
             });
-            MemberPortProbe greeting = new MemberPortProbe(50);
-            assertThat(greeting.withoutStrangers(List.of(address(member)), Duration.ofSeconds(30)))
+            MemberPortProbe probe = new MemberPortProbe(50);
+            assertThat(probe.withoutStrangers(List.of(address(member)), Duration.ofSeconds(30)))
                 .containsExactly(address(member));
             assertThat(unanswered).hasSize(2);
         }

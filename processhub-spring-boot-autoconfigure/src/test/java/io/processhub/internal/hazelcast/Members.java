@@ -21,9 +21,7 @@ import io.processhub.test.FreePorts;
 
 import static org.awaitility.Awaitility.await;
 
-/**
- * Hazelcast members in this JVM, on free ports of loopback, in a cluster of their own.
- */
+/** An isolated cluster of Hazelcast members in this JVM, on free loopback ports. */
 public final class Members implements AutoCloseable {
 
     static final int PORTS = 6;
@@ -38,8 +36,8 @@ public final class Members implements AutoCloseable {
     private final UnaryOperator<Config> completion;
 
     /**
-     * Members that answer nothing before its backup is there, however long it takes on a
-     * machine that has much to do.
+     * Start members with a long backup timeout, so that even on a busy machine a write is
+     * not acknowledged before it is backed up.
      */
     public static Members patient(int count) {
         return new Members(count, (config) -> config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"));
@@ -49,7 +47,7 @@ public final class Members implements AutoCloseable {
         this(count, UnaryOperator.identity());
     }
 
-    /** Members whose configuration is completed by the test. */
+    /** Start members whose configuration is customized by the given function. */
     public Members(int count, UnaryOperator<Config> completion) {
         this.completion = completion;
         for (int i = 0; i < count; i++) {
@@ -58,7 +56,10 @@ public final class Members implements AutoCloseable {
         awaitSafe();
     }
 
-    /** Members that start from now on have this in their user context when they join. */
+    /**
+     * Add a listener to the user context of all members started later, so that it is in
+     * place before they join.
+     */
     public void hearFromTheStart(String address, Cluster.Listener listener) {
         this.context.put(address, listener);
     }
@@ -78,7 +79,7 @@ public final class Members implements AutoCloseable {
         return this.started;
     }
 
-    /** Waits until the members have met, and have divided the maps among them. */
+    /** Wait until all running members have joined and all partitions are backed up. */
     public void awaitSafe() {
         await().atMost(Duration.ofSeconds(30)).until(() -> {
             List<HazelcastInstance> running = this.started.stream()

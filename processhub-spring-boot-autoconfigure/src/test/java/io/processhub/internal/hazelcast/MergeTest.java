@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Two members whose connection is cut, on Hazelcast's own simulated network. */
+/** Tests a split and merge of two members on Hazelcast's mock network. */
 @NullUnmarked
 class MergeTest {
 
@@ -46,10 +46,10 @@ class MergeTest {
     }
 
     @Test
-    void afterAMergeRowsOfBothSidesAreThereNodesHaveNewIdsAndMessagesArrive() throws Exception {
-        Heard heard = new Heard();
-        new HazelcastCluster(this.younger, "hub").open(heard);
-        String idBefore = heard.self();
+    void mergeCombinesRecordsAssignsNewNodeIdAndDeliversMessages() throws Exception {
+        Heard listener = new Heard();
+        new HazelcastCluster(this.younger, "hub").open(listener);
+        String idBefore = listener.self();
         HazelcastRegistryMap left = new HazelcastRegistryMap(this.eldest, "hub");
         HazelcastRegistryMap right = new HazelcastRegistryMap(this.younger, "hub");
         ChildRecord shared = apply(left, create("shared", 1));
@@ -58,22 +58,22 @@ class MergeTest {
         SplitBrainTestSupport.blockCommunicationBetween(this.eldest, this.younger);
         HazelcastTestSupport.closeConnectionBetween(this.eldest, this.younger);
         await().atMost(SOON).until(() -> size(this.eldest) == 1 && size(this.younger) == 1);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.nodes).last().isEqualTo(List.of(idBefore)));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.nodes).last().isEqualTo(List.of(idBefore)));
         ChildRecord ours = apply(left, create("left", 2));
         ChildRecord theirs = apply(right, create("right", 3));
         ChildRecord moved = apply(right, new RegistryCommand.Transfer(shared.key(), new MemberId("member"),
                 shared.epoch(), new MemberId("other"), 0));
 
         SplitBrainTestSupport.unblockCommunicationBetween(this.eldest, this.younger);
-        await().atMost(SOON).until(() -> !heard.self().equals(idBefore));
+        await().atMost(SOON).until(() -> !listener.self().equals(idBefore));
         await().atMost(SOON)
-            .untilAsserted(() -> assertThat(heard.nodes.getLast()).hasSize(2).last().isEqualTo(heard.self()));
+            .untilAsserted(() -> assertThat(listener.nodes.getLast()).hasSize(2).last().isEqualTo(listener.self()));
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(rows(left, question("shared"), question("left"), question("right")))
                 .containsExactly(moved, ours, theirs));
-        new HazelcastCluster(this.eldest, "hub").send(heard.self(), new Message.Goodbye(new MemberId("member")));
-        await().atMost(SOON).until(() -> heard.messages.size() == 1);
-        assertThat(heard.ends).isEmpty();
+        new HazelcastCluster(this.eldest, "hub").send(listener.self(), new Message.Goodbye(new MemberId("member")));
+        await().atMost(SOON).until(() -> listener.messages.size() == 1);
+        assertThat(listener.ends).isEmpty();
     }
 
     private HazelcastInstance start() {
@@ -97,7 +97,7 @@ class MergeTest {
                 1, false);
     }
 
-    /** Changes nothing, and so answers the row as it stands. */
+    /** Create a no-op command that returns the current record. */
     private static RegistryCommand question(String key) {
         return new RegistryCommand.Purge(ChildKey.of(key), -1, -1);
     }
@@ -120,7 +120,7 @@ class MergeTest {
 
         @Override
         public void repartitioning(boolean on) {
-            // nothing is asked about it here
+            // Not needed by this test.
         }
 
         @Override
@@ -130,7 +130,7 @@ class MergeTest {
 
         @Override
         public void undelivered(Message message) {
-            // nothing is asked about it here
+            // Not needed by this test.
         }
 
         @Override

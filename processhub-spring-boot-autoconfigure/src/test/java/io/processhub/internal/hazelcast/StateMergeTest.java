@@ -27,7 +27,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** States that two sides of a split have written, on Hazelcast's simulated network. */
+/**
+ * Tests the merge of states written by both sides of a split, on Hazelcast's mock
+ * network.
+ */
 @NullUnmarked
 class StateMergeTest {
 
@@ -69,25 +72,25 @@ class StateMergeTest {
     }
 
     @Test
-    void afterAMergeTheGreaterEpochStaysAndUnderOneEpochTheLaterVersion() throws Exception {
-        HazelcastInstance eldest = start(0);
+    void mergePrefersHigherEpochThenHigherVersion() throws Exception {
+        HazelcastInstance oldest = start(0);
         HazelcastInstance younger = start(0);
-        HazelcastStateStore left = new HazelcastStateStore(eldest, "hub");
+        HazelcastStateStore left = new HazelcastStateStore(oldest, "hub");
         HazelcastStateStore right = new HazelcastStateStore(younger, "hub");
         for (String key : new String[] { "taken-over-left", "taken-over-right", "written-right" }) {
             get(left.save(claim(key, 5), 1, bytes(1)));
         }
-        HazelcastTestSupport.waitAllForSafeState(eldest, younger);
-        split(eldest, younger);
+        HazelcastTestSupport.waitAllForSafeState(oldest, younger);
+        split(oldest, younger);
         get(left.open(claim("taken-over-left", 6)));
         get(right.save(claim("taken-over-left", 5), 9, bytes(9)));
         get(left.save(claim("taken-over-right", 5), 9, bytes(9)));
         get(right.save(claim("taken-over-right", 6), 2, bytes(2)));
         get(right.save(claim("written-right", 5), 3, bytes(3)));
         get(right.save(claim("new-right", 1), 4, bytes(4)));
-        SplitBrainTestSupport.unblockCommunicationBetween(eldest, younger);
-        await().atMost(SOON).until(() -> size(eldest) == 2 && size(younger) == 2);
-        // partitions merge one after the other
+        SplitBrainTestSupport.unblockCommunicationBetween(oldest, younger);
+        await().atMost(SOON).until(() -> size(oldest) == 2 && size(younger) == 2);
+        // Partitions merge one at a time.
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             assertThat(state(left, "new-right").bytes()).containsExactly(4);
             assertThat(state(left, "taken-over-left").epoch()).isEqualTo(6);
@@ -97,7 +100,7 @@ class StateMergeTest {
         });
     }
 
-    /** Opening for epoch 0 changes nothing that is there. */
+    /** Read a state. Opening it with epoch 0 does not modify it. */
     private static StoredState state(HazelcastStateStore store, String key) throws Exception {
         return get(store.open(claim(key, 0)));
     }

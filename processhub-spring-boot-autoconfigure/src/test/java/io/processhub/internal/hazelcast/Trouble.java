@@ -27,7 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What may happen to calls to a map. */
+/** Fault injection and assertions for calls to a Hazelcast map. */
 @NullUnmarked
 public final class Trouble {
 
@@ -35,7 +35,8 @@ public final class Trouble {
     }
 
     /**
-     * Makes calls; a member crashes amid them. Returns when all have ended, as may be.
+     * Crash a member during a series of calls, and wait until every call has succeeded or
+     * failed.
      */
     public static void crashAmid(int calls, HazelcastInstance member, IntFunction<CompletionStage<?>> call)
             throws Exception {
@@ -53,7 +54,7 @@ public final class Trouble {
         crash.join();
     }
 
-    /** A child whose entry in a map is on a member. */
+    /** Find a child whose map entry is owned by the given member. */
     public static ChildKey childOn(HazelcastInstance member, Function<ChildKey, ?> entry) {
         return IntStream.range(0, 1_000)
             .mapToObj((i) -> ChildKey.of("child-" + i))
@@ -63,9 +64,9 @@ public final class Trouble {
     }
 
     /**
-     * Makes calls while the partition of an entry is stuck: they do not block, and fail
-     * in time.
-     * @param call makes a call that has so much time
+     * Assert that calls do not block and that they time out while the entry's partition
+     * thread is blocked.
+     * @param call makes a call with the given timeout
      */
     public static <K> void assertFailsInTime(IMap<K, Object> map, K entry, Function<Duration, CompletionStage<?>> call,
             String message) {
@@ -99,8 +100,8 @@ public final class Trouble {
     }
 
     /**
-     * Hundreds of operations do without Hazelcast's default executor, which on one or two
-     * processors starts a platform thread for each task.
+     * Assert that the operations avoid Hazelcast's default executor, which starts a
+     * platform thread per task on machines with one or two processors.
      */
     public static void assertFewThreads(Executable operations) throws Throwable {
         Executor before = ConcurrencyUtil.getDefaultAsyncExecutor();
@@ -111,7 +112,7 @@ public final class Trouble {
         });
         try {
             operations.execute();
-            // the cluster has some work of its own now and then
+            // Allow for the cluster's own occasional background tasks.
             assertThat(uses).hasValueLessThan(30);
         }
         finally {

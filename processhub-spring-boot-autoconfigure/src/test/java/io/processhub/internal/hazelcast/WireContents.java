@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
- * What stands in each thing that Hazelcast carries: a record of its own named Content.
+ * Finds the payload types of all wire objects. Each wire object declares its payload as a
+ * nested record named {@code Content}.
  */
 public final class WireContents {
 

@@ -39,7 +39,7 @@ class DeliveryQueuesTest {
     }
 
     @Test
-    void aVoteDoesNotWaitForRows() {
+    void voteDoesNotWaitForRegistryMessages() {
         Message rows = rows(1);
         Message vote = vote(1);
         List.of(rows, rows(2), vote).forEach(this::send);
@@ -50,7 +50,7 @@ class DeliveryQueuesTest {
     }
 
     @Test
-    void whatComesMeanwhileGoesTogetherAndInItsOrder() {
+    void messagesQueuedDuringDeliveryAreBatchedInOrder() {
         List<Message> messages = List.of(rows(1), rows(2), rows(3));
         messages.forEach(this::send);
         assertThat(this.sent).hasSize(1);
@@ -63,7 +63,7 @@ class DeliveryQueuesTest {
     }
 
     @Test
-    void whatNobodyConfirmsHoldsUpTheRestForAWhileOnly() {
+    void unacknowledgedDeliveryBlocksQueueOnlyUntilTimeout() {
         List<Message> votes = List.of(vote(1), vote(2), vote(3));
         send(votes.getFirst());
         this.lanes.send(votes.stream().skip(1).map(Parcel::new).toList());
@@ -73,24 +73,24 @@ class DeliveryQueuesTest {
     }
 
     @Test
-    void aDeliveryHasAllOfItsTimeThoughTheAlarmWasSetForAnEarlierOne() {
-        Duration patience = Duration.ofMillis(100);
-        DeliveryTimer timer = new DeliveryTimer(patience);
+    void deliveryGetsFullTimeoutWhenTimerWasSetForEarlierOne() {
+        Duration timeout = Duration.ofMillis(100);
+        DeliveryTimer timer = new DeliveryTimer(timeout);
         for (int round = 0; round < 3; round++) {
             timer.watch(CompletableFuture.completedFuture(true));
-            long half = System.nanoTime() + patience.toNanos() / 2;
+            long half = System.nanoTime() + timeout.toNanos() / 2;
             await().pollInterval(Duration.ofMillis(5)).until(() -> System.nanoTime() - half >= 0);
             CompletableFuture<Boolean> lost = new CompletableFuture<>();
             long began = System.nanoTime();
             CompletableFuture<Long> waited = lost.handle((_, _) -> System.nanoTime() - began);
             timer.watch(lost);
-            assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).matches((nanos) -> nanos >= patience.toNanos());
+            assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).matches((nanos) -> nanos >= timeout.toNanos());
             assertThat(lost.exceptionNow()).isInstanceOf(TimeoutException.class);
         }
     }
 
     @Test
-    void aDeliveryIsNoLargerThanOtherTrafficCanWaitFor() {
+    void deliverySizeIsLimited() {
         List<Message> large = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             large.add(new Message.Goodbye(new MemberId("x".repeat(100_000))));
@@ -101,7 +101,7 @@ class DeliveryQueuesTest {
     }
 
     @Test
-    void aMessageThatCannotBecomeBytesHoldsUpNoOther() {
+    void unserializableMessageDoesNotBlockOthers() {
         Claim claim = new Claim(new MemberId("a"), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         ChildSpec unwritten = ChildSpec.of("k", "worker", new Object());
         send(new Message.Rows(List.of(new ChildRecord(unwritten, 1, 1, List.of(claim), 1, 0))));

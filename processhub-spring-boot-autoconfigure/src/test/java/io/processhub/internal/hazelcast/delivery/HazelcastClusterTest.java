@@ -35,7 +35,7 @@ class HazelcastClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
 
-    /** What members say that start from now on. */
+    /** The protocol version advertised by members that start from now on. */
     private int protocol = Message.PROTOCOL;
 
     private final Members members = new Members(2, (config) -> {
@@ -49,44 +49,44 @@ class HazelcastClusterTest {
     }
 
     @Test
-    void theListenerHearsOfTheNodesAtOnceEldestFirst() {
-        Heard heard = open(this.members.get(1), "hub");
-        assertThat(heard.self()).isEqualTo(id(this.members.get(1)));
-        assertThat(heard.nodes()).containsExactly(id(this.members.get(0)), id(this.members.get(1)));
+    void listenerImmediatelyReceivesNodesOldestFirst() {
+        Heard listener = open(this.members.get(1), "hub");
+        assertThat(listener.self()).isEqualTo(id(this.members.get(1)));
+        assertThat(listener.nodes()).containsExactly(id(this.members.get(0)), id(this.members.get(1)));
     }
 
     @Test
-    void nodesThatJoinComeLastAndThoseThatLeaveAreGone() {
-        Heard heard = open(this.members.get(1), "hub");
+    void joiningNodesAreAppendedAndDepartedNodesRemoved() {
+        Heard listener = open(this.members.get(1), "hub");
         HazelcastInstance third = this.members.start();
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.nodes()).last().isEqualTo(id(third)));
-        assertThat(heard.nodes()).hasSize(3);
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.nodes()).last().isEqualTo(id(third)));
+        assertThat(listener.nodes()).hasSize(3);
         this.members.get(0).getLifecycleService().terminate();
         await().atMost(SOON)
-            .untilAsserted(() -> assertThat(heard.nodes()).containsExactly(id(this.members.get(1)), id(third)));
+            .untilAsserted(() -> assertThat(listener.nodes()).containsExactly(id(this.members.get(1)), id(third)));
     }
 
     @Test
-    void theProtocolIsThatOfTheEarliestVersionThatIsHere() {
-        Heard heard = open(this.members.get(0), "hub");
-        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+    void protocolIsLowestVersionInCluster() {
+        Heard listener = open(this.members.get(0), "hub");
+        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
         this.protocol = Message.PROTOCOL + 1;
         this.members.start();
-        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
-        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
+        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
         this.protocol = Message.PROTOCOL - 1;
         HazelcastInstance earlier = this.members.start();
-        await().atMost(SOON).until(() -> heard.nodes().size() == 4);
-        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL - 1);
+        await().atMost(SOON).until(() -> listener.nodes().size() == 4);
+        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL - 1);
         earlier.getLifecycleService().terminate();
-        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
-        assertThat(heard.protocol).isEqualTo(Message.PROTOCOL);
+        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
+        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
     }
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void anotherVersionOfHazelcastJoinsAndThatIsSaid(CapturedOutput output) {
-        Heard heard = open(this.members.get(0), "hub");
+    void differentHazelcastVersionJoinsAndIsLogged(CapturedOutput output) {
+        Heard listener = open(this.members.get(0), "hub");
         MemberVersion here = this.members.get(0).getCluster().getLocalMember().getVersion();
         MemberVersion later = MemberVersion.of(here.getMajor(), here.getMinor(), here.getPatch() + 1);
         System.setProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION, later.toString());
@@ -96,29 +96,29 @@ class HazelcastClusterTest {
         finally {
             System.clearProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION);
         }
-        await().atMost(SOON).until(() -> heard.nodes().size() == 3);
+        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
         assertThat(output)
             .containsOnlyOnce("Members run different versions of Hazelcast: [" + here + ", " + later + "]");
     }
 
     @Test
     void messagesOfOneSenderArriveInTheirOrder() {
-        Heard heard = open(this.members.get(1), "hub");
+        Heard listener = open(this.members.get(1), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         int count = 20_000;
         for (int i = 0; i < count; i++) {
             sender.send(id(this.members.get(1)), answer(i));
         }
-        await().atMost(SOON).until(() -> heard.messages.size() == count);
+        await().atMost(SOON).until(() -> listener.messages.size() == count);
         for (int i = 0; i < count; i++) {
-            assertThat(heard.messages.get(i)).isEqualTo(answer(i));
+            assertThat(listener.messages.get(i)).isEqualTo(answer(i));
         }
     }
 
     @Test
     void aVoteArrivesWhileTheReceiverIsBusyWithSomethingElse() {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
-        Heard heard = new Heard() {
+        Heard listener = new Heard() {
 
             @Override
             public void received(Message message) {
@@ -129,55 +129,55 @@ class HazelcastClusterTest {
             }
 
         };
-        new HazelcastCluster(this.members.get(1), "hub").open(heard);
+        new HazelcastCluster(this.members.get(1), "hub").open(listener);
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         Message vote = new VotingMessage.GrantWithdrawal(new MemberId("member"), 1, Map.of());
         sender.send(id(this.members.get(1)), answer(1));
         sender.send(id(this.members.get(1)), vote);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(vote));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(vote));
         release.complete(true);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(vote, answer(1)));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(vote, answer(1)));
     }
 
     @Test
     void messagesToThisNodeArriveToo() {
         HazelcastInstance member = this.members.get(0);
-        Heard heard = new Heard();
+        Heard listener = new Heard();
         HazelcastCluster cluster = new HazelcastCluster(member, "hub");
-        cluster.open(heard);
+        cluster.open(listener);
         cluster.send(id(member), answer(1));
-        assertThat(heard.messages).containsExactly(answer(1));
+        assertThat(listener.messages).containsExactly(answer(1));
     }
 
     @Test
     void aLargeMessageArrivesWhole() {
-        Heard heard = open(this.members.get(1), "hub");
+        Heard listener = open(this.members.get(1), "hub");
         List<ChildSpec> specs = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             specs.add(ChildSpec.of("child-" + i, "type", null).metadata("tenant", "acme"));
         }
         Message message = new Message.StartChildren("node", 1, specs, 0);
         new HazelcastCluster(this.members.get(0), "hub").send(id(this.members.get(1)), message);
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).containsExactly(message));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(message));
     }
 
     @Test
-    void messagesToANodeThatIsGoneAreDropped() {
+    void messagesToDepartedNodeAreDropped() {
         HazelcastInstance gone = this.members.get(1);
         String node = id(gone);
-        Heard heard = open(this.members.get(0), "hub");
+        Heard listener = open(this.members.get(0), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         sender.send(node, answer(1));
         gone.getLifecycleService().terminate();
         sender.send(node, answer(2));
-        await().atMost(SOON).until(() -> heard.nodes().size() == 1);
+        await().atMost(SOON).until(() -> listener.nodes().size() == 1);
         sender.send(node, answer(3));
         sender.send("no node at all", answer(4));
-        assertThat(heard.messages).isEmpty();
+        assertThat(listener.messages).isEmpty();
     }
 
     @Test
-    void whatANodeHasNotTakenDoesNotGoToItsSuccessorAtTheSameAddress() throws Exception {
+    void unacknowledgedMessageIsNotDeliveredToNewNodeAtSameAddress() throws Exception {
         HazelcastInstance old = this.members.get(1);
         CompletableFuture<Message> taken = new CompletableFuture<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
@@ -195,15 +195,15 @@ class HazelcastClusterTest {
         assertThat(taken.get(30, TimeUnit.SECONDS)).isEqualTo(answer(1));
         InetSocketAddress address = old.getCluster().getLocalMember().getSocketAddress();
         old.getLifecycleService().terminate();
-        Heard heard = new Heard();
-        this.members.hearFromTheStart(Delivery.address("hub"), heard);
+        Heard listener = new Heard();
+        this.members.hearFromTheStart(Delivery.address("hub"), listener);
         HazelcastInstance successor = this.members.start();
         assertThat(successor.getCluster().getLocalMember().getSocketAddress()).isEqualTo(address);
         await().atMost(SOON).until(sender::isIdle);
         sender.send(id(successor), answer(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).last().isEqualTo(answer(2)));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(answer(2)));
         release.complete(true);
-        assertThat(heard.messages).hasSize(1);
+        assertThat(listener.messages).hasSize(1);
     }
 
     @Test
@@ -213,25 +213,25 @@ class HazelcastClusterTest {
         Heard other = open(this.members.get(1), "other hub");
         new HazelcastCluster(this.members.get(0), "other hub").send(id(this.members.get(1)), answer(2));
         await().atMost(SOON).untilAsserted(() -> assertThat(other.messages).containsExactly(answer(2)));
-        Heard heard = open(this.members.get(1), "hub");
+        Heard listener = open(this.members.get(1), "hub");
         sender.send(id(this.members.get(1)), answer(3));
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.messages).last().isEqualTo(answer(3)));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(answer(3)));
     }
 
     @Test
-    void whoeverSendsToNobodyIsTold() {
-        Heard heard = open(this.members.get(0), "hub");
+    void senderIsNotifiedOfUndeliverableMessage() {
+        Heard listener = open(this.members.get(0), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         sender.send(id(this.members.get(1)), answer(1));
-        await().atMost(SOON).untilAsserted(() -> assertThat(heard.undelivered).containsExactly(answer(1)));
-        assertThat(heard.absent).containsExactly(id(this.members.get(1)));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.undelivered).containsExactly(answer(1)));
+        assertThat(listener.absent).containsExactly(id(this.members.get(1)));
         sender.send("no node at all", answer(2));
-        assertThat(heard.undelivered).containsExactly(answer(1), answer(2));
-        assertThat(heard.absent).hasSize(1);
+        assertThat(listener.undelivered).containsExactly(answer(1), answer(2));
+        assertThat(listener.absent).hasSize(1);
     }
 
     @Test
-    void aHubIdIsGivenOncePerInstance() {
+    void hubIdCanBeOpenedOnlyOncePerInstance() {
         open(this.members.get(0), "hub");
         assertThatIllegalStateException().isThrownBy(() -> open(this.members.get(0), "hub"))
             .withMessageContaining("hub-id: 'hub'");
@@ -239,10 +239,10 @@ class HazelcastClusterTest {
     }
 
     @Test
-    void aClosedClusterHearsNothing() {
-        Heard heard = new Heard();
+    void closedClusterNotifiesNoListener() {
+        Heard listener = new Heard();
         HazelcastCluster cluster = new HazelcastCluster(this.members.get(0), "hub");
-        cluster.open(heard);
+        cluster.open(listener);
         cluster.close();
         HazelcastCluster sender = new HazelcastCluster(this.members.get(1), "hub");
         sender.send(id(this.members.get(0)), answer(1));
@@ -251,25 +251,25 @@ class HazelcastClusterTest {
         await().atMost(SOON).untilAsserted(() -> assertThat(next.messages).last().isEqualTo(answer(2)));
         this.members.get(0).getLifecycleService().terminate();
         cluster.close();
-        assertThat(heard.messages).isEmpty();
-        assertThat(heard.ends).isEmpty();
+        assertThat(listener.messages).isEmpty();
+        assertThat(listener.ends).isEmpty();
     }
 
     @Test
-    void theEndOfTheInstanceIsToldOnce() {
-        Heard heard = open(this.members.get(0), "hub");
+    void instanceShutdownIsReportedOnce() {
+        Heard listener = open(this.members.get(0), "hub");
         this.members.get(0).getLifecycleService().terminate();
-        assertThat(heard.ends).containsExactly("Hazelcast has shut down");
+        assertThat(listener.ends).containsExactly("Hazelcast has shut down");
     }
 
     @Test
-    void aMergeThatFailedIsTheEndOfTheInstance() {
-        Heard heard = open(this.members.get(0), "hub");
+    void failedMergeIsReportedAsShutdown() {
+        Heard listener = open(this.members.get(0), "hub");
         ((HazelcastInstanceProxy) this.members.get(0)).getOriginal()
             .getLifecycleService()
             .fireLifecycleEvent(LifecycleEvent.LifecycleState.MERGE_FAILED);
         await().atMost(SOON)
-            .untilAsserted(() -> assertThat(heard.ends)
+            .untilAsserted(() -> assertThat(listener.ends)
                 .containsExactly("Hazelcast could not merge with the rest of the cluster after a network partition"));
     }
 
@@ -280,9 +280,9 @@ class HazelcastClusterTest {
     }
 
     private static Heard open(HazelcastInstance member, String hubId) {
-        Heard heard = new Heard();
-        new HazelcastCluster(member, hubId).open(heard);
-        return heard;
+        Heard listener = new Heard();
+        new HazelcastCluster(member, hubId).open(listener);
+        return listener;
     }
 
     private static Message answer(int number) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
-/** A listener that keeps what a cluster tells it. */
+/** A cluster listener that records its notifications. */
 class Heard implements Cluster.Listener {
 
     private final List<List<String>> changes = new CopyOnWriteArrayList<>();
@@ -34,7 +34,7 @@ class Heard implements Cluster.Listener {
 
     @Override
     public void repartitioning(boolean on) {
-        // nothing is asked about it here
+        // Not needed by these tests.
     }
 
     @Override

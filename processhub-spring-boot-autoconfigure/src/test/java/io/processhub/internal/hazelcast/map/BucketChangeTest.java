@@ -15,7 +15,7 @@ class BucketChangeTest {
     }
 
     @Test
-    void betweenTwoBucketsLiesWhatIsNewWhatMattersAndWhatHasGone() {
+    void changeContainsNewSignificantlyChangedAndRemovedRecords() {
         RegistryBucket before = RegistryBucket.stored(List.of(row("d", 1, 1), row("a", 1, 1), row("b", 1, 1)));
         RegistryBucket after = RegistryBucket.stored(List.of(row("a", 2, 1), row("b", 2, 2), row("c", 1, 1)));
         BucketChange change = BucketChange.between(before, after);
@@ -25,7 +25,7 @@ class BucketChangeTest {
     }
 
     @Test
-    void rowsOfTheStoreAreSorted() {
+    void storedRecordsAreSorted() {
         assertThat(RegistryBucket.stored(List.of(row("b", 1, 1), row("a", 1, 1))).rows())
             .containsExactly(row("a", 1, 1), row("b", 1, 1));
     }

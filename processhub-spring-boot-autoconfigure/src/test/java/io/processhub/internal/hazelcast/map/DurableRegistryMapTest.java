@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A registry map on real members that is kept in a database. */
+/** Tests a database-backed registry map on real members. */
 @NullUnmarked
 class DurableRegistryMapTest {
 
@@ -59,7 +59,7 @@ class DurableRegistryMapTest {
         return new JdbcRegistryStore(database, tables, "hub", Set.of(), Duration.ofSeconds(30));
     }
 
-    /** A store that is seen at work, and may be cut off. */
+    /** A store that records its calls and can simulate an outage. */
     private static final class Observed implements RegistryStore {
 
         final Queue<Integer> loads = new ConcurrentLinkedQueue<>();
@@ -145,7 +145,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void whatWasAnsweredOutlivesAllMembersWithoutClaimsAndWhatWasStoppedStaysStopped() {
+    void acknowledgedRecordsSurviveFullRestartWithoutClaimsAndStoppedChildrenStayStopped() {
         List<@Nullable ChildRecord> created = apply(creates(500));
         apply(List.of(remove(3)));
         apply(List.of(new RegistryCommand.Complete(key(4), HOLDER, 2048, 4712)));
@@ -168,7 +168,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void aChildOfAnEarlierLifeIsNotStartedTwice() {
+    void restoredChildIsNotStartedTwice() {
         apply(creates(1));
         restartAll();
         ChildRecord row = apply(List.of(create(0, 9999))).getFirst();
@@ -178,7 +178,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void onlyRowsThatMatterAreWrittenWhateverElseTheirBucketHolds() {
+    void onlySignificantlyChangedRecordsOfBucketAreWritten() {
         apply(creates(2000));
         assertThat(this.store.saves).hasSize(RegistryBucket.COUNT);
         this.store.saves.clear();
@@ -189,13 +189,13 @@ class DurableRegistryMapTest {
             .<RegistryCommand>mapToObj(
                     (i) -> new RegistryCommand.Transfer(key(i), HOLDER, 2048, new MemberId("b#1"), 0))
             .toList());
-        assertThat(this.store.saves).as("grants need no store").isEmpty();
+        assertThat(this.store.saves).as("transfers within an epoch block are not stored").isEmpty();
         apply(List.of(new RegistryCommand.Transfer(key(7), new MemberId("b#1"), 2049, HOLDER, 3072)));
-        assertThat(this.store.saves).as("but for those of the next block").containsExactly(1);
+        assertThat(this.store.saves).as("a transfer into the next epoch block is stored").containsExactly(1);
     }
 
     @Test
-    void bucketsAreReadOnceByTheirOwnerAndOnceByABackupHoweverManyMembersLook() {
+    void bucketsAreLoadedOnceByOwnerAndOnceByBackupRegardlessOfScans() {
         apply(creates(500));
         restartAll();
         for (int look = 0; look < 3; look++) {
@@ -218,7 +218,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void aBackupThatBecomesTheOwnerHasAllRowsOfTheEarlierLife() {
+    void promotedBackupHasAllRestoredRecords() {
         apply(creates(500));
         restartAll();
         apply(List.of(create(5000, 2048), remove(0)));
@@ -233,7 +233,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void whatAStoreThatIsDownRefusesHasNotHappenedAndTheRestGoesOn() {
+    void storeOutageRejectsStartsAndStopsButAllowsTakeovers() {
         apply(creates(500));
         this.store.down = true;
         List<RegistryCommand> commands = new ArrayList<>();
@@ -259,7 +259,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void aScanSkipsWhatTheStoreDoesNotGiveOut() {
+    void scanSkipsBucketsThatCannotBeLoaded() {
         apply(creates(500));
         restartAll();
         rows(1);
@@ -277,7 +277,7 @@ class DurableRegistryMapTest {
     }
 
     @Test
-    void ofACallThatTouchesRefusedAndOtherBucketsTheOthersAreAnswered() {
+    void partiallyRejectedCallReturnsRecordsOfOtherBuckets() {
         apply(creates(500));
         this.store.down = true;
         List<RegistryCommand> commands = new ArrayList<>(List.of(remove(0)));

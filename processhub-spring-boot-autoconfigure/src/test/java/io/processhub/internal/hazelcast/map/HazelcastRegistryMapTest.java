@@ -41,22 +41,22 @@ class HazelcastRegistryMapTest extends RegistryMapContract {
     }
 
     @RepeatedTest(2)
-    void noAnsweredRowIsLostWithAMemberThatCrashesUnderLoad() throws Exception {
+    void acknowledgedRecordsSurviveMemberCrashUnderLoad() throws Exception {
         try (Members cluster = Members.patient(3)) {
             HazelcastRegistryMap map = new HazelcastRegistryMap(cluster.get(0), "hub");
-            Queue<ChildRecord> answered = new ConcurrentLinkedQueue<>();
+            Queue<ChildRecord> acknowledged = new ConcurrentLinkedQueue<>();
             Trouble.crashAmid(400, cluster.get(1),
-                    (call) -> map.apply(creates(call * 100, 100)).thenAccept(answered::addAll));
-            List<RegistryCommand> questions = answered.stream()
+                    (call) -> map.apply(creates(call * 100, 100)).thenAccept(acknowledged::addAll));
+            List<RegistryCommand> reads = acknowledged.stream()
                 .<RegistryCommand>map((row) -> new RegistryCommand.Purge(row.key(), -1, -1))
                 .toList();
-            assertThat(questions).isNotEmpty();
-            assertThat(await(map.apply(questions))).containsExactlyElementsOf(answered);
+            assertThat(reads).isNotEmpty();
+            assertThat(await(map.apply(reads))).containsExactlyElementsOf(acknowledged);
         }
     }
 
     @Test
-    void answersNeedNoThreadsOfHazelcast() throws Throwable {
+    void responsesDoNotUseHazelcastDefaultExecutor() throws Throwable {
         Trouble.assertFewThreads(() -> {
             for (HazelcastRegistryMap map : newMap()) {
                 assertThat(await(map.apply(creates(0, 100)))).hasSize(100);
@@ -69,7 +69,7 @@ class HazelcastRegistryMapTest extends RegistryMapContract {
     }
 
     @Test
-    void aCallToAStuckPartitionFailsInTimeAndDoesNotBlock() {
+    void callToBlockedPartitionTimesOutWithoutBlocking() {
         HazelcastInstance member = members.get(0);
         String hubId = UUID.randomUUID().toString();
         ChildKey child = Trouble.childOn(member, RegistryBucket::of);
@@ -79,7 +79,7 @@ class HazelcastRegistryMapTest extends RegistryMapContract {
     }
 
     @Test
-    void aCallToAMemberThatHasEndedFails() {
+    void callOnTerminatedMemberFails() {
         Members ended = new Members(1);
         ended.close();
         CompletableFuture<List<ChildRecord>> answer = new HazelcastRegistryMap(ended.get(0), "hub")

@@ -44,17 +44,17 @@ class HazelcastStateStoreTest extends StateStoreContract {
     }
 
     @Test
-    void noAnsweredStateIsLostWithAMemberThatCrashesUnderLoad() throws Exception {
+    void acknowledgedStatesSurviveMemberCrashUnderLoad() throws Exception {
         try (Members cluster = Members.patient(3)) {
             HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub");
-            Map<Integer, Long> answered = new ConcurrentHashMap<>();
+            Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
             Trouble.crashAmid(4_000, cluster.get(1), (call) -> {
                 int child = call % 400;
                 return store.save(claim(child), call, ByteBuffer.allocate(8).putLong(call).array())
-                    .thenAccept((stamp) -> answered.merge(child, stamp.version(), Math::max));
+                    .thenAccept((stamp) -> acknowledged.merge(child, stamp.version(), Math::max));
             });
-            assertThat(answered).hasSize(400);
-            for (Map.Entry<Integer, Long> entry : answered.entrySet()) {
+            assertThat(acknowledged).hasSize(400);
+            for (Map.Entry<Integer, Long> entry : acknowledged.entrySet()) {
                 StoredState state = await(store.open(claim(entry.getKey())));
                 assertThat(state.version()).isGreaterThanOrEqualTo(entry.getValue());
                 assertThat(ByteBuffer.wrap(state.bytes()).getLong()).isEqualTo(state.version());
@@ -63,7 +63,7 @@ class HazelcastStateStoreTest extends StateStoreContract {
     }
 
     @Test
-    void answersNeedNoThreadsOfHazelcast() throws Throwable {
+    void responsesDoNotUseHazelcastDefaultExecutor() throws Throwable {
         HazelcastStateStore store = newStore().getFirst();
         Trouble.assertFewThreads(() -> {
             for (int child = 0; child < 100; child++) {
@@ -78,9 +78,11 @@ class HazelcastStateStoreTest extends StateStoreContract {
         return new StateClaim(ChildKey.of("child-" + child), 7, 100);
     }
 
-    /** Hazelcast asks that strategy about every map of the application's instance. */
+    /**
+     * Hazelcast applies this strategy to every map of an application-provided instance.
+     */
     @Test
-    void statesAreKeptWhateverPutsThemIntoPartitions() throws Exception {
+    void statesAreStoredWithCustomPartitioningStrategy() throws Exception {
         try (Members strange = new Members(2, (config) -> config.setProperty("hazelcast.partitioning.strategy.class",
                 StringPartitioningStrategy.class.getName()))) {
             HazelcastStateStore store = new HazelcastStateStore(strange.get(0), "hub");
@@ -95,7 +97,7 @@ class HazelcastStateStoreTest extends StateStoreContract {
     }
 
     @Test
-    void aCallToAStuckPartitionFailsInTimeAndDoesNotBlock() {
+    void callToBlockedPartitionTimesOutWithoutBlocking() {
         HazelcastInstance member = members.get(0);
         String hubId = UUID.randomUUID().toString();
         ChildKey child = Trouble.childOn(member, StateKey::new);
@@ -105,7 +107,7 @@ class HazelcastStateStoreTest extends StateStoreContract {
     }
 
     @Test
-    void aCallToAMemberThatHasEndedFails() {
+    void callOnTerminatedMemberFails() {
         Members ended = new Members(1);
         ended.close();
         assertThat(new HazelcastStateStore(ended.get(0), "hub").open(claim(1)).toCompletableFuture())

@@ -18,20 +18,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 class HigherEpochMergePolicyTest {
 
     @Test
-    void ofTwoRowsOfAChildTheOneWithTheHigherEpochStays() {
+    void recordWithHigherEpochWins() {
         assertThat(merge(bucket(row("a", 3), row("b", 4)), bucket(row("a", 5), row("b", 1))))
             .containsExactly(row("a", 5), row("b", 4));
     }
 
     @Test
-    void rowsOfEitherSideStay() {
+    void recordsOfBothSidesAreRetained() {
         assertThat(merge(bucket(row("b", 1), row("d", 1)), bucket(row("a", 1), row("c", 1), row("e", 1))))
             .extracting((row) -> row.key().value())
             .containsExactly("a", "b", "c", "d", "e");
     }
 
     @Test
-    void aBucketThatOneSideDoesNotHaveStays() {
+    void bucketMissingOnOneSideIsRetained() {
         assertThat(merge(bucket(row("a", 1)), null)).containsExactly(row("a", 1));
         assertThat(merge(null, bucket(row("a", 1)))).containsExactly(row("a", 1));
     }

@@ -26,7 +26,7 @@ class RefusedWritesTest {
     private final BlockingQueue<Object> results = new ArrayBlockingQueue<>(10);
 
     @Test
-    void aRefusedWriteIsTriedAgainUntilItIsCarriedOut() throws Exception {
+    void rejectedWriteIsRetriedUntilItSucceeds() throws Exception {
         this.answers.add(CompletableFuture.failedStage(this.refusal));
         this.answers.add(CompletableFuture.failedStage(this.refusal));
         this.answers.add(CompletableFuture.completedStage("written"));
@@ -37,14 +37,14 @@ class RefusedWritesTest {
     }
 
     @Test
-    void whatIsRefusedForTooLongFails() throws Exception {
+    void rejectedWriteFailsAfterTimeout() throws Exception {
         this.answers.add(CompletableFuture.failedStage(this.refusal));
         write(Duration.ZERO);
         assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(this.refusal);
     }
 
     @Test
-    void nothingIsTriedAgainForWhoDoesNotWait() throws Exception {
+    void writeIsNotRetriedAfterCallerCancels() throws Exception {
         this.waiting.cancel(false);
         this.answers.add(CompletableFuture.failedStage(this.refusal));
         write(Duration.ofMinutes(1));
@@ -52,7 +52,7 @@ class RefusedWritesTest {
     }
 
     @Test
-    void otherFailuresMayHaveBeenCarriedOutAndAreNotRepeated() throws Exception {
+    void otherFailuresAreNotRetriedBecauseWriteMayHaveBeenApplied() throws Exception {
         Throwable failure = new IllegalStateException("connection lost");
         this.answers.add(CompletableFuture.failedStage(failure));
         write(Duration.ofMinutes(1));
@@ -60,13 +60,13 @@ class RefusedWritesTest {
     }
 
     @Test
-    void aMapThatIsGoneMeanwhileFailsTheWrite() throws Exception {
+    void writeFailsIfMapBecomesUnavailableBeforeRetry() throws Exception {
         this.answers.add(CompletableFuture.failedStage(this.refusal));
         write(Duration.ofMinutes(1));
         assertThat(this.results.poll(30, TimeUnit.SECONDS)).isInstanceOf(IllegalStateException.class);
     }
 
-    private void write(Duration longest) {
+    private void write(Duration timeout) {
         Supplier<CompletionStage<String>> map = () -> {
             CompletionStage<String> answer = this.answers.poll();
             if (answer == null) {
@@ -74,7 +74,7 @@ class RefusedWritesTest {
             }
             return answer;
         };
-        new RefusedWrites(() -> longest).tryAgain(this.waiting, map,
+        new RefusedWrites(() -> timeout).tryAgain(this.waiting, map,
                 (answer, failure) -> this.results.add((answer != null) ? answer : failure));
     }
 

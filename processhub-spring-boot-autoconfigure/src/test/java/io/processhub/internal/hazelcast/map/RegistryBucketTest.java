@@ -30,7 +30,7 @@ class RegistryBucketTest {
     }
 
     @Test
-    void whatWasReadBeforeAChangeStaysAsItWas() {
+    void changeDoesNotModifyOriginalBucket() {
         RegistryBucket before = with(new RegistryBucket(), "b", row("b", 1));
         RegistryBucket after = with(with(before, "b", row("b", 2)), "a", row("a", 1));
         assertThat(before.rows()).containsExactly(row("b", 1));
@@ -40,7 +40,7 @@ class RegistryBucketTest {
     }
 
     @Test
-    void whatIsTakenAwayThoughItIsNotThereChangesNothing() {
+    void removingAbsentRecordChangesNothing() {
         RegistryBucket bucket = with(new RegistryBucket(), "b", row("b", 1));
         for (String absent : List.of("a", "c")) {
             assertThat(with(bucket, absent, null).rows()).containsExactly(row("b", 1));
@@ -48,7 +48,7 @@ class RegistryBucketTest {
     }
 
     @Test
-    void afterManyChangesItHoldsWhatASortedMapWould() {
+    void randomChangesMatchSortedMap() {
         Random random = new Random(Seeds.one());
         SortedMap<ChildKey, ChildRecord> expected = new TreeMap<>();
         RegistryBucket bucket = new RegistryBucket();
@@ -73,7 +73,7 @@ class RegistryBucketTest {
     }
 
     @Test
-    void whoeverKnowsItsRowsDoesNotGetThemAgainButForTombstones() {
+    void bucketWithMatchingDigestIsReturnedOnlyIfItHasTombstones() {
         ChildRecord a = row("a", 1);
         ChildRecord b = row("b", 1);
         RegistryBucket bucket = with(with(new RegistryBucket(), "a", a), "b", b);

@@ -52,7 +52,7 @@ class ShutdownFlushTest {
     }
 
     @Test
-    void aStateThatTheDatabaseRejectsDoesNotCostTheOthers() {
+    void rejectedStateDoesNotPreventSavingOthers() {
         shutDown(List.of("a", "rejected", "b"), 10);
         assertThat(this.transactions).containsExactly(Set.of(ChildKey.of("a")), Set.of(ChildKey.of("b")));
     }

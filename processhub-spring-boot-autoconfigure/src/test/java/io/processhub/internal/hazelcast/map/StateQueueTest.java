@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** How commands to states share operations. */
+/** Tests the batching of state commands into map operations. */
 @NullUnmarked
 class StateQueueTest {
 
@@ -26,8 +26,8 @@ class StateQueueTest {
 
     private final StateQueue queue = queue(Duration.ofMinutes(1));
 
-    private StateQueue queue(Duration patience) {
-        return new StateQueue(patience, (commands) -> {
+    private StateQueue queue(Duration timeout) {
+        return new StateQueue(timeout, (commands) -> {
             this.batches.add(commands);
             CompletableFuture<Map<ChildKey, StoredState>> answer = new CompletableFuture<>();
             this.answers.add(answer);
@@ -50,7 +50,7 @@ class StateQueueTest {
     }
 
     @Test
-    void whatComesWhileOneIsOnItsWayGoesTogether() {
+    void commandsQueuedWhileBatchIsInFlightAreBatched() {
         CompletableFuture<StoredState> first = this.queue.send(save("a"));
         CompletableFuture<StoredState> second = this.queue.send(save("b"));
         CompletableFuture<StoredState> third = this.queue.send(save("c"));
@@ -67,10 +67,10 @@ class StateQueueTest {
     }
 
     @Test
-    void aBatchWhoseAnswerIsLostHoldsTheNextUpForAWhileOnly() {
-        StateQueue impatient = queue(Duration.ofMillis(100));
-        CompletableFuture<StoredState> first = impatient.send(save("a"));
-        CompletableFuture<StoredState> second = impatient.send(save("b"));
+    void lostResponseDelaysNextBatchOnlyUntilTimeout() {
+        StateQueue shortTimeout = queue(Duration.ofMillis(100));
+        CompletableFuture<StoredState> first = shortTimeout.send(save("a"));
+        CompletableFuture<StoredState> second = shortTimeout.send(save("b"));
         assertThat(this.batches.getFirst()).hasSize(1);
         await().until(() -> this.answers.size() == 2);
         answer(1);
@@ -82,7 +82,7 @@ class StateQueueTest {
     }
 
     @Test
-    void commandsToOneChildGoOneAfterTheOther() {
+    void commandsForSameChildAreSentSequentially() {
         this.queue.send(save("a"));
         StateCommand forget = new StateCommand.Forget(ChildKey.of("b"), 1);
         CompletableFuture<StoredState> saved = this.queue.send(save("b"));
@@ -108,7 +108,7 @@ class StateQueueTest {
     }
 
     @Test
-    void oneThatFailsDoesNotTakeOthersWithIt() {
+    void failingCommandDoesNotFailRestOfBatch() {
         this.queue.send(save("a"));
         CompletableFuture<StoredState> good = this.queue.send(save("good"));
         CompletableFuture<StoredState> bad = this.queue.send(save("bad"));

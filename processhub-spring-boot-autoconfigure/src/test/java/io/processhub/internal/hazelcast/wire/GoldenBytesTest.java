@@ -20,9 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Everything that earlier versions have written is still read as it was meant. The bytes
- * and their meaning stand in a file to which lines are only added: at home this test adds
- * those for new kinds and fields, with {@code CI} set it fails without them.
+ * Checks that data serialized by earlier versions is still read correctly. The bytes and
+ * their expected values are stored in an append-only file. A local run appends samples
+ * for new types and fields. With {@code CI} set, missing samples fail the test.
  */
 class GoldenBytesTest {
 
@@ -31,11 +31,10 @@ class GoldenBytesTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     /**
-     * A line of the file.
-     *
-     * @param type record that was written
-     * @param bytes in Base64
-     * @param value what they mean, as {@link WireSamples#tree} tells it
+     * One line of the sample file.
+     * @param type the name of the serialized record
+     * @param bytes the serialized form, in Base64
+     * @param value the expected value, as returned by {@link WireSamples#tree}
      */
     record Sample(String type, String bytes, Map<String, Object> value) {
     }
@@ -55,10 +54,10 @@ class GoldenBytesTest {
     }
 
     @Test
-    void whatWasWrittenIsStillRead() throws IOException {
+    void samplesOfEarlierVersionsAreStillReadable() throws IOException {
         assertThat(samples()).isNotEmpty().allSatisfy((sample) -> {
             Class<?> type = RECORDS.get(sample.type());
-            assertThat(type).as("%s, which has gone or has another name", sample.type()).isNotNull();
+            assertThat(type).as("%s, which was removed or renamed", sample.type()).isNotNull();
             Object read = WireSamples.tree(WireSamples.read(type, Base64.getDecoder().decode(sample.bytes())));
             assertThat(WireSamples.isStill(sample.value(), read)).as("%s%nis read as%n%s", sample.value(), read)
                 .isTrue();
@@ -67,7 +66,7 @@ class GoldenBytesTest {
 
     @Test
     void everyFieldOfEveryKindHasASample() throws IOException {
-        assertThat(missing()).as("%s: run GoldenBytesTest at home, and commit what it writes", FILE).isEmpty();
+        assertThat(missing()).as("%s: run GoldenBytesTest locally and commit the result", FILE).isEmpty();
     }
 
     private static List<String> missing() throws IOException {
@@ -87,7 +86,7 @@ class GoldenBytesTest {
 
     @SuppressWarnings("unchecked")
     private static String line(String type) {
-        // the bytes that are kept were made from this seed
+        // The stored samples were generated from this fixed seed.
         Object value = new WireSamples(1, true).of(RECORDS.get(type));
         return JSON.writeValueAsString(new Sample(type, Base64.getEncoder().encodeToString(WireSamples.bytes(value)),
                 (Map<String, Object>) WireSamples.tree(value)));

@@ -33,11 +33,11 @@ class WireFormatTest {
     private record Text(String value) {
     }
 
-    /** A record of this version. */
+    /** A record as the current version declares it. */
     private record Today(String name, Text part) {
     }
 
-    /** The same one in a later version. */
+    /** The same record as a later version declares it. */
     private record Tomorrow(String name, MoreText part, int count, boolean flag, String text, @Nullable String note,
             List<Long> numbers, Map<String, Long> byName, Placement placement, @Nullable Text more) {
     }
@@ -46,7 +46,7 @@ class WireFormatTest {
     }
 
     @Test
-    void everythingComesBackAsItWas() {
+    void everyTypeSurvivesRoundTrip() {
         Seeds.play(5, (seed) -> {
             WireSamples samples = new WireSamples(seed, false);
             for (int i = 0; i < LongRun.size(10, 50); i++) {
@@ -74,7 +74,7 @@ class WireFormatTest {
     }
 
     @Test
-    void aKindThatOnlyLaterVersionsKnowIsRefusedWithItsNumber() {
+    void unknownKindIsRejectedWithItsNumber() {
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(RegistryCommand.class, new byte[] { (byte) 199, 1 }))
             .withMessageContaining("RegistryCommand number 199, which only later versions know");
@@ -85,7 +85,7 @@ class WireFormatTest {
     }
 
     @Test
-    void noSizeIsBelievedThatIsGreaterThanWhatIsThere() {
+    void sizeLargerThanRemainingInputIsRejected() {
         byte[] list = { 12, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.Rows.class, list))
@@ -98,7 +98,7 @@ class WireFormatTest {
     @ParameterizedTest
     @ValueSource(longs = { 0, 1, -1, 63, 64, -64, -65, 127, 128, 1L << 32, 1L << 54, 1L << 55, -1L << 55, 1L << 56,
             Long.MAX_VALUE, Long.MIN_VALUE })
-    void numbersComeBackAsTheyWere(long number) {
+    void numbersSurviveRoundTrip(long number) {
         assertThat(Wire.value(Count.class, Wire.bytes(Count.class, new Count(number))).value()).isEqualTo(number);
     }
 
@@ -110,7 +110,7 @@ class WireFormatTest {
     }
 
     @Test
-    void rowsShareTheirMemberIdsAndEmptyParts() {
+    void deserializedRecordsShareMemberIdsAndDefaultValues() {
         ChildRecord row = new RegistryCommand.Create(ChildSpec.of("a", "type", null), 1, new MemberId("m"), Role.ACTIVE,
                 1, false)
             .apply(null);
@@ -126,7 +126,7 @@ class WireFormatTest {
     }
 
     @Test
-    void whatOnlyBeginsLikeTheUsualComesBackAsItWas() {
+    void valuesCloseToDefaultsSurviveRoundTrip() {
         ChildSpec spec = new ChildSpec(ChildKey.of("a"), "type", new Json("null "), Set.of(), Map.of(), null,
                 ChildSpec.DEFAULT_SHUTDOWN.plusNanos(1), new Placement(Map.of(), List.of("m")));
         assertThat(Wire.value(ChildSpec.class, Wire.bytes(ChildSpec.class, spec))).isEqualTo(spec);

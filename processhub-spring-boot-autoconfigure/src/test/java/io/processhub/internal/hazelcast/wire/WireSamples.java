@@ -33,8 +33,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of everything that members send each other, made from a seed as their records
- * are declared.
+ * Generates sample values of all types that members exchange, from a seed and the record
+ * declarations.
  */
 @NullUnmarked
 final class WireSamples {
@@ -42,12 +42,12 @@ final class WireSamples {
     private static final List<Class<?>> FAMILIES = List.of(Message.class, RegistryCommand.class, StateCommand.class,
             ChildError.class);
 
-    /** Records that travel as text. */
+    /** Records that are serialized as plain strings. */
     private static final Set<Class<?>> TEXTS = Set.of(ChildKey.class, MemberId.class, Json.class);
 
     private final Random random;
 
-    /** Whether nothing is null or without elements. */
+    /** Whether to generate only non-null, non-empty values. */
     private final boolean full;
 
     WireSamples(long seed, boolean full) {
@@ -55,7 +55,7 @@ final class WireSamples {
         this.full = full;
     }
 
-    /** Everything that is sent by itself. */
+    /** Return all types that are sent as top-level values. */
     static List<Class<?>> kinds() {
         return Stream
             .<Stream<Class<?>>>of(FAMILIES.stream().flatMap(WireSamples::kinds), Stream.of(StoredState.class),
@@ -64,12 +64,12 @@ final class WireSamples {
             .toList();
     }
 
-    /** A value as it is sent: with the number of its kind, if it has one. */
+    /** Serialize a value, including the number of its kind if it has one. */
     static byte[] bytes(Object value) {
         return Wire.bytes(sentAs(value.getClass()), value);
     }
 
-    /** What {@link #bytes} made of a value of this type. */
+    /** Deserialize the output of {@link #bytes}. */
     static Object read(Class<?> type, byte[] bytes) {
         return Wire.value(sentAs(type), bytes);
     }
@@ -87,7 +87,7 @@ final class WireSamples {
                 : Stream.of(type);
     }
 
-    /** All records of which it consists, by name. */
+    /** Return all record types reachable from the top-level types, by name. */
     static Map<String, Class<?>> records() {
         Set<Class<?>> found = new HashSet<>();
         kinds().forEach((kind) -> addRecords(kind, found));
@@ -109,12 +109,12 @@ final class WireSamples {
         }
     }
 
-    /** Name that stays if the class moves to another package. */
+    /** Return a class name that does not depend on the package. */
     static String name(Class<?> type) {
         return type.getName().substring(type.getPackageName().length() + 1);
     }
 
-    /** A value of a type. */
+    /** Generate a value of the given type. */
     Object of(Type type) {
         return switch (type) {
             case ParameterizedType generic ->
@@ -184,8 +184,8 @@ final class WireSamples {
     }
 
     /**
-     * A value as text, lists and maps, which can be written down: comparable with one
-     * that has more fields.
+     * Convert a value to a tree of strings, lists and maps, which can be stored and later
+     * compared with a version that has more fields.
      */
     static Object tree(Object value) {
         return switch (value) {
@@ -220,7 +220,7 @@ final class WireSamples {
         }
     }
 
-    /** Every field that a tree has, with the name of its record. */
+    /** Collect all fields in a tree, each qualified by the name of its record. */
     static void addFields(Object tree, Collection<String> fields) {
         if (tree instanceof List<?> list) {
             list.forEach((part) -> addFields(part, fields));
@@ -233,7 +233,10 @@ final class WireSamples {
         }
     }
 
-    /** Whether a value is what was written down, but for fields that have come since. */
+    /**
+     * Return whether the value read matches the stored value, ignoring fields added
+     * since.
+     */
     static boolean isStill(Object written, Object read) {
         if (written instanceof Map<?, ?> before && read instanceof Map<?, ?> after) {
             return (before.containsKey("") || before.size() == after.size()) && before.entrySet()
