@@ -1,4 +1,4 @@
-# An application of three members that look for each other at addresses that a test does not have.
+# A three-member application whose join addresses are not available in tests.
 processhub:
   partition-tolerance: {strategy: majority-quorum, majority-quorum: {initial-cluster-size: 3}}
   cluster:

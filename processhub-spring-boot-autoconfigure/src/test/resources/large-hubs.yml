@@ -1,4 +1,4 @@
-# Two hubs, of which each wants a quorum of its own.
+# Two hubs, each of which requires its own quorum.
 processhub:
   primary: feeds
   hubs:

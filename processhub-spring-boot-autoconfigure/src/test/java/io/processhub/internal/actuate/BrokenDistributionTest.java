@@ -13,14 +13,17 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.autoconfigure.TestCluster;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What operators see while the application's own distribution strategy throws. */
+/** Tests the endpoint while a custom distribution strategy throws exceptions. */
 class BrokenDistributionTest {
 
     private static volatile boolean broken;
 
-    /** Chosen by its name. */
+    /** Selected by its bean name. Throws while {@code broken} is set. */
     static class Moody implements DistributionStrategy {
 
         private final ConsistentHashing hashing = new ConsistentHashing();
@@ -46,9 +49,10 @@ class BrokenDistributionTest {
     }
 
     @Test
-    void childrenAndTheRingAreShownAndWhatIsWrongIsSaid() {
+    void childAndRingAreStillShownAndFailureIsReported() {
+        String beanName = StringUtils.uncapitalize(ClassUtils.getShortName(Moody.class));
         try (WebMember member = WebMember.startWith(Moody.class, new TestCluster(),
-                "processhub.distribution.strategy=brokenDistributionTest.Moody")) {
+                "processhub.distribution.strategy=" + beanName)) {
             member.hub().start(ChildSpec.of("child", "idle", new WebMember.Idle.Args("s3cret", 1))).join().orThrow();
             broken = true;
             WebMember.Answer child = member.get("/processhub/default/child?id=child");

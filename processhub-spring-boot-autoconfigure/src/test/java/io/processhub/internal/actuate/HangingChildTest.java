@@ -43,7 +43,7 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A child that reads from a server that never responds. */
+/** Tests a child that reads from a server that never responds. */
 @ExtendWith(OutputCaptureExtension.class)
 class HangingChildTest {
 
@@ -81,7 +81,7 @@ class HangingChildTest {
     }
 
     @Test
-    void aBlockedCallIsNamedWithItsStackInTheLogHealthAndEndpointUntilItReturns(CapturedOutput output) {
+    void blockedCallIsReportedWithStackInLogHealthAndEndpointUntilItReturns(CapturedOutput output) {
         this.runner.run((context) -> {
             CompletableFuture<String> call = start(context, "client", "", "a").ask("a", "hang", String.class, HOUR);
             await().untilAsserted(() -> assertThat(output).contains("Child a has been blocked for", "in receive",
@@ -102,7 +102,7 @@ class HangingChildTest {
 
     @ParameterizedTest
     @CsvSource({ "interrupt, 1", "restart, 2" })
-    void theHubCanInterruptItOrRestartTheChild(String action, int instances) {
+    void blockedCallIsInterruptedOrChildIsRestarted(String action, int instances) {
         this.runner.withPropertyValues("processhub.calls.on-blocked=" + action).run((context) -> {
             ProcessHubTemplate hub = start(context, "client", "", "a");
             CompletableFuture<String> hanging = hub.ask("a", "hang", String.class, HOUR);
@@ -151,7 +151,7 @@ class HangingChildTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "client", "concurrent-client" })
-    void theBytesThatWaitForOneChildAreBoundedAndReleased(String type) {
+    void queuedBytesPerChildAreBoundedAndReleased(String type) {
         this.runner.withPropertyValues("processhub.calls.max-queued-size-per-child=200KB").run((context) -> {
             ProcessHubTemplate hub = start(context, type, "", "a", "healthy");
             hub.tell("a", "ready?").join();
@@ -169,7 +169,7 @@ class HangingChildTest {
     }
 
     @Test
-    void theBytesThatWaitOnAMemberAreBoundedButIdleChildrenStillRespond() {
+    void queuedBytesPerMemberAreBoundedButIdleChildrenStillRespond() {
         this.runner
             .withPropertyValues("processhub.calls.max-queued-size=1MB",
                     "processhub.calls.max-queued-size-per-child=1MB")

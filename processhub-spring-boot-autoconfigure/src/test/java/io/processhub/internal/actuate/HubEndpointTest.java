@@ -21,14 +21,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-/** What operators see of three members with 10,000 children, over HTTP. */
+/**
+ * Tests the endpoint's read operations over HTTP, on three members with 10,000 children.
+ */
 class HubEndpointTest {
 
     @RegisterExtension
     static final OperatedCluster CLUSTER = new OperatedCluster();
 
     @Test
-    void itShowsTheHubAtAGlance() {
+    void overviewSummarizesHub() {
         assertThat(CLUSTER.readOnly().get("/processhub").list("hubs")).hasSize(1);
         JsonNode hub = CLUSTER.readOnly().get(HUB).body();
         assertThat(hub.path("id").asString()).isEqualTo("default");
@@ -42,7 +44,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void pagesFollowEachOtherThroughAllChildren() {
+    void pagingReturnsAllChildren() {
         List<String> ids = new ArrayList<>();
         String after = "";
         for (int page = 0; page < 11 && after != null; page++) {
@@ -79,7 +81,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void aChildTellsWhyItIsWhereItIs() {
+    void childDetailsExplainPlacement() {
         JsonNode child = CLUSTER.readOnly().get(HUB + "/child?id=" + encoded("EUR/USD #1")).body();
         String holder = child.at("/replicas/0/member").asString();
         assertThat(child.at("/owners/0").asString()).isEqualTo(holder);
@@ -95,7 +97,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void valuesAreShownOnlyWhereTheyMayBe() {
+    void valuesAreMaskedUnlessShowValuesIsEnabled() {
         JsonNode hidden = CLUSTER.readOnly().get(HUB + "/child?id=c00042").body();
         assertThat(hidden.at("/args/token").asString()).isEqualTo("******");
         assertThat(hidden.at("/args/count").asString()).isEqualTo("******");
@@ -107,7 +109,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void theRingIsWhole() {
+    void ringSharesAddUpToOneAndMatchChildCounts() {
         List<JsonNode> ring = CLUSTER.readOnly().get(HUB + "/ring").list("members").toList();
         assertThat(ring).hasSize(3);
         assertThat(ring.stream().mapToDouble((member) -> member.path("share").asDouble()).sum()).isEqualTo(1,
@@ -122,7 +124,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void aPlanSaysWhatWouldMove() {
+    void planListsChildrenThatWouldMove() {
         int held = CLUSTER.writable().hub().children(Scope.LOCAL).size();
         JsonNode leave = CLUSTER.readOnly().get(HUB + "/plan?limit=5&leave=" + CLUSTER.writable().encodedId()).body();
         assertThat(leave.path("children").asInt()).isEqualTo(CHILDREN);
@@ -161,7 +163,7 @@ class HubEndpointTest {
                     404 | /defualt                        | hub: defualt (expected: one of [default]); did you mean 'default'?
                     404 | /default/chidren                | did you mean 'children'?
                     """)
-    void whatIsWrongIsSaid(int status, String path, String detail) {
+    void invalidRequestReturnsProblemDetail(int status, String path, String detail) {
         Answer answer = CLUSTER.readOnly().get("/processhub" + path);
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.type()).startsWith("application/problem+json");
@@ -170,7 +172,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void infoTellsOfTheHub() {
+    void infoDescribesHub() {
         JsonNode info = CLUSTER.readOnly().get("/info").body().path("processhub").path("default");
         assertThat(info.path("member").asString()).isEqualTo(CLUSTER.readOnly().id());
         assertThat(info.at("/strategies/distribution").asString()).isEqualTo("consistent-hashing");
@@ -178,7 +180,7 @@ class HubEndpointTest {
     }
 
     @Test
-    void healthNamesParkedAndStuckChildren() {
+    void healthListsParkedAndStuckChildren() {
         WebMember holder = CLUSTER.members()
             .stream()
             .filter((member) -> member.hub()

@@ -34,7 +34,7 @@ import org.springframework.context.ApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What health checks are told of a hub. */
+/** Tests for {@link HubHealthIndicator}. */
 class HubHealthTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -56,7 +56,7 @@ class HubHealthTest {
     }
 
     @Test
-    void aMemberThatHasReachedNoneOfItsPeersNamesThemUntilOneJoins() {
+    void unreachedPeersAreListedUntilOneJoins() {
         int first = FreePorts.first(2);
         ApplicationContextRunner listed = this.runner.withPropertyValues("processhub.cluster.join.mode=tcp",
                 "processhub.cluster.join.members=localhost:%d,localhost:%d".formatted(first, first + 1));
@@ -98,7 +98,7 @@ class HubHealthTest {
     }
 
     @Test
-    void aPauseOfMovesIsNotForgotten() {
+    void pausedMovesAreReported() {
         this.runner.run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             HubHealthIndicator indicator = indicator(context);
@@ -121,7 +121,7 @@ class HubHealthTest {
     }
 
     @Test
-    void aMemberWhoseChildrenFailAgainAndAgainIsOutOfServiceAndSaysWhy() {
+    void memberWithRepeatedlyFailingChildrenIsOutOfServiceWithReason() {
         ApplicationContextRunner failing = this.runner.withUserConfiguration(Broken.class)
             .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=broken");
         failing.run((context) -> {
@@ -141,7 +141,7 @@ class HubHealthTest {
     }
 
     @Test
-    void aHubWithoutQuorumIsOutOfServiceAndSaysHowManyItSees() {
+    void hubWithoutQuorumIsOutOfServiceAndReportsVisibleMembers() {
         ofTwo().run((context) -> {
             Health health = indicator(context).health();
             assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
@@ -152,7 +152,7 @@ class HubHealthTest {
     }
 
     @Test
-    void aHubWithQuorumIsUpAndSaysHowManyItSees() {
+    void hubWithQuorumIsUpAndReportsVisibleMembers() {
         ofTwo().run((first) -> ofTwo().run((second) -> ofTwo().run((third) -> {
             HubHealthIndicator indicator = indicator(first);
             await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
@@ -164,33 +164,33 @@ class HubHealthTest {
     }
 
     @Test
-    void itCanBeDisabled() {
+    void indicatorCanBeDisabled() {
         this.runner.withPropertyValues("management.health.processhub.enabled=false")
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
     }
 
     @Test
-    void withoutAHubThereIsNothingToTell() {
+    void noIndicatorWhenHubIsDisabled() {
         this.runner.withPropertyValues("processhub.enabled=false")
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
     }
 
     @Test
-    void itNeedsNoActuator() {
+    void hubStartsWithoutHealthModule() {
         this.runner.withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
             .run((context) -> assertThat(context).hasNotFailed()
                 .hasSingleBean(Hub.class)
                 .doesNotHaveBean("processHubHealthContributor"));
     }
 
-    /** A member of a cluster that needs two of its members. */
+    /** Return a runner for a member that requires a quorum of two. */
     private ApplicationContextRunner ofTwo() {
         return this.runner.withPropertyValues("processhub.cluster.join.mode=auto",
                 "processhub.partition-tolerance.strategy=static-quorum",
                 "processhub.partition-tolerance.static-quorum.quorum-size=2");
     }
 
-    /** The entry of the hub among all hubs. */
+    /** Return the indicator of the default hub. */
     private static HubHealthIndicator indicator(ApplicationContext context) {
         return indicator(context.getBean("processHubHealthContributor", CompositeHealthContributor.class));
     }
@@ -212,7 +212,10 @@ class HubHealthTest {
 
     }
 
-    /** Asks when all beans are there and none has been started. */
+    /**
+     * Checks health after all singletons are created but before any lifecycle bean
+     * starts.
+     */
     static class EarlyLook implements SmartInitializingSingleton {
 
         private final CompositeHealthContributor hubs;

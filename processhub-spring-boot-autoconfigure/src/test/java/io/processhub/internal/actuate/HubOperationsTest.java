@@ -23,20 +23,22 @@ import static io.processhub.internal.actuate.OperatedCluster.stateOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What operators do to three members with 10,000 children, over HTTP. */
+/**
+ * Tests the endpoint's write operations over HTTP, on three members with 10,000 children.
+ */
 class HubOperationsTest {
 
     @RegisterExtension
     static final OperatedCluster CLUSTER = new OperatedCluster();
 
     @Test
-    void nothingCanBeDoneUnlessAccessIsGiven() {
+    void writeOperationsAreRejectedByDefault() {
         assertThat(CLUSTER.readOnly().post(HUB + "/stop", "{\"id\":\"c00000\"}").status()).isEqualTo(405);
         assertThat(CLUSTER.readOnly().hub().find("c00000")).isPresent();
     }
 
     @Test
-    void aChildIsStoppedAndTheAuditKnowsWhoDidIt() {
+    void stopRemovesChildAndIsAudited() {
         CLUSTER.readOnly()
             .hub()
             .start(ChildSpec.of("victim", "idle", new WebMember.Idle.Args("t", 1)))
@@ -59,7 +61,7 @@ class HubOperationsTest {
     }
 
     @Test
-    void aParkedChildGetsAnotherTry() {
+    void parkedChildCanBeRestarted() {
         int before = restarts("parked");
         Answer answer = CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"parked\"}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(202);
@@ -92,7 +94,7 @@ class HubOperationsTest {
                     404 | move               | {"id": "nobody", "member": "x"} | there is no child 'nobody'
                     400 | move               | {"id": "c00001", "member": "x"} | member: x (expected: boot id
                     """)
-    void whatCannotBeDoneIsSaid(int status, String operation, String body, String detail) {
+    void invalidOperationReturnsProblemDetail(int status, String operation, String body, String detail) {
         Answer answer = CLUSTER.writable().post(HUB + "/" + operation, body);
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.detail()).contains(detail);
@@ -100,7 +102,7 @@ class HubOperationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "{\"id\": ", "id=parked", "{'id': 'parked'}" })
-    void brokenJsonIsCalledThat(String body) {
+    void malformedJsonIsReportedAsInvalid(String body) {
         Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.type()).startsWith("application/problem+json");
@@ -121,14 +123,14 @@ class HubOperationsTest {
             {"id": {"name": "a"}}    | id: an object (expected: a string)
             {"id": ["parked"]}       | id: an array (expected: a string)
             """)
-    void jsonOfAnotherShapeIsToldInPlainWords(String body, String detail) {
+    void unexpectedJsonTypeIsReportedWithoutJavaTypeNames(String body, String detail) {
         Answer answer = CLUSTER.writable().post(HUB + "/restart", body);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.detail()).startsWith(detail).doesNotContain("java", "Json");
     }
 
     @Test
-    void aChildIsMovedByHandAndNotToWhereItIs() {
+    void manualMoveSucceedsUnlessChildIsAlreadyOnTarget() {
         String holder = CLUSTER.readOnly().hub().find("c00001").orElseThrow().claims().getFirst().member().value();
         String target = CLUSTER.members()
             .stream()
@@ -166,7 +168,7 @@ class HubOperationsTest {
 
     @Test
     void aCordonedMemberKeepsItsChildrenAndTakesNoOthersUntilItIsUncordoned() {
-        // the one that is named, and not the one that is asked
+        // The target differs from the member that receives the request.
         WebMember named = CLUSTER.members().get(1);
         String body = "{\"member\": \"" + named.id() + "\"}";
         int before = named.hub().children(Scope.LOCAL).size();
@@ -195,8 +197,8 @@ class HubOperationsTest {
     }
 
     @Test
-    void aMemberWithAnotherWeightHasAnotherShareOfTheChildren() {
-        // the one that is named, and not the one that is asked
+    void changingWeightChangesMembersShareOfChildren() {
+        // The target differs from the member that receives the request.
         WebMember named = CLUSTER.members().get(1);
         int before = named.hub().children(Scope.LOCAL).size();
         Answer answer = weight(0.5, named.id());
@@ -231,7 +233,7 @@ class HubOperationsTest {
     }
 
     @Test
-    void aRebalanceSendsChildrenBackThatWereMovedByHand() {
+    void rebalanceReturnsManuallyMovedChildren() {
         String holder = holder("c00003");
         String target = CLUSTER.members()
             .stream()

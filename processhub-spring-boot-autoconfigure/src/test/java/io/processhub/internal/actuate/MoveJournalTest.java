@@ -14,7 +14,7 @@ import org.springframework.context.PayloadApplicationEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Moves of several hubs, in which children may have the same names. */
+/** Tests for {@link MoveJournal}. Children of different hubs may have the same ID. */
 class MoveJournalTest {
 
     private static final MemberId A = new MemberId("a#1");
@@ -33,7 +33,7 @@ class MoveJournalTest {
     }
 
     @Test
-    void eachOfSeveralHubsHasItsOwn() {
+    void movesAreRecordedPerHub() {
         moved("prices", 5);
         moved("games", 5);
         this.journal.started(new PayloadApplicationEvent<>("games", new ChildStarted(ChildKey.of("c"), 5, 1)));
@@ -43,7 +43,7 @@ class MoveJournalTest {
     }
 
     @Test
-    void anOnlyHubHasAll() {
+    void singleHubReceivesAllMoves() {
         moved(this, 5);
         moved(this, 6);
         assertThat(list("default")).extracting(MovePage.Move::epoch).containsExactly(6L, 5L);

@@ -26,7 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Recent moves over HTTP, on three members. */
+/** Tests the list of recent moves over HTTP, on three members. */
 @ExtendWith(OutputCaptureExtension.class)
 class MovesEndpointTest {
 
@@ -67,7 +67,7 @@ class MovesEndpointTest {
     }
 
     @Test
-    void everyMemberKnowsWhoWentWhereAndWhy(CapturedOutput output) {
+    void everyMemberListsMoveAndOperationsAreLogged(CapturedOutput output) {
         assertThat(this.members).allSatisfy((member) -> assertThat(moves(member, "")).isEmpty());
         assertThat(this.members.getFirst().get(MOVES).body().path("migration").asString()).isEqualTo("hot-swap");
         WebMember source = this.members.get(1);
@@ -107,7 +107,7 @@ class MovesEndpointTest {
 
     @Tag("long")
     @Test
-    void aDrainEndsThoughAChildDoesNotStopWhichIsSeenUntilItHas(CapturedOutput output) {
+    void stuckChildIsReportedAndDelaysDrainUntilItEnds(CapturedOutput output) {
         WebMember leaving = this.members.get(2);
         List<WebMember> others = this.members.subList(0, 2);
         others.getFirst()
@@ -134,7 +134,7 @@ class MovesEndpointTest {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             assertThat(others).allSatisfy((member) -> {
                 assertThat(member.hub().members()).hasSize(2);
-                assertThat(Scrape.of(member).sum("processhub_registry_pending")).as("nobody else may run it")
+                assertThat(Scrape.of(member).sum("processhub_registry_pending")).as("no other member has the required label")
                     .isEqualTo(1);
             });
             assertThat(Scrape.of(leaving).sum("processhub_children", "state=\"stuck\"")).isZero();
@@ -144,7 +144,7 @@ class MovesEndpointTest {
 
     @Tag("long")
     @Test
-    void aDrainIsToldAsSuchAndTheListHasALimit() {
+    void drainMovesHaveDrainReasonAndListHonorsLimit() {
         WebMember leaving = this.members.get(2);
         Set<String> its = leaving.hub()
             .children(Scope.LOCAL)

@@ -21,8 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Three members with 10,000 children and an endpoint each, for as long as a test class
- * runs.
+ * Runs three members with 10,000 children for the duration of a test class. Each member
+ * exposes the endpoint.
  */
 final class OperatedCluster implements BeforeAllCallback, AfterAllCallback {
 
@@ -43,7 +43,8 @@ final class OperatedCluster implements BeforeAllCallback, AfterAllCallback {
             .map((spec) -> spec.key().value().endsWith("42") ? spec.tag("fx").metadata("tenant", "acme") : spec)
             .toList());
         specs.add(ChildSpec.of("EUR/USD #1", "idle", new WebMember.Idle.Args("s3cret", 1)));
-        // its restarts are counted anew if it moves, as some do when a weight changes
+        // Pin the child to one member: a weight change could move it, which resets its
+        // restart count.
         specs.add(ChildSpec.of("parked", "doomed", null).requireLabel("parks", "here"));
         readOnly().hub().startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60))).join().orThrow();
         this.members.forEach((member) -> await().atMost(Duration.ofSeconds(40))

@@ -36,7 +36,7 @@ import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What operators get with what on the class path and in the settings. */
+/** Tests the class path and property conditions of the Actuator auto-configurations. */
 class OperatorConditionsTest {
 
     private final WebApplicationContextRunner runner = new WebApplicationContextRunner()
@@ -46,19 +46,19 @@ class OperatorConditionsTest {
         .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
 
     @Test
-    void anExposedEndpointIsThere() {
+    void endpointIsCreatedWhenExposed() {
         this.runner.withPropertyValues("management.endpoints.web.exposure.include=processhub")
             .run((context) -> assertThat(context).hasSingleBean(ProcessHubEndpoint.class));
     }
 
     @Test
-    void anEndpointThatIsNotExposedIsNot() {
+    void endpointIsNotCreatedUnlessExposed() {
         this.runner
             .run((context) -> assertThat(context).hasSingleBean(Hub.class).doesNotHaveBean(ProcessHubEndpoint.class));
     }
 
     @Test
-    void anEndpointWithoutAccessIsNot() {
+    void endpointIsNotCreatedWhenAccessIsNone() {
         this.runner
             .withPropertyValues("management.endpoints.web.exposure.include=*",
                     "management.endpoint.processhub.access=NONE")
@@ -68,7 +68,7 @@ class OperatorConditionsTest {
     @ParameterizedTest
     @ValueSource(strings = { "org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer",
             "org.springframework.cloud", "org.springframework.jdbc", "org.springframework.boot.hazelcast" })
-    void whatIsNotOnTheClassPathIsNotMissed(String missing) {
+    void hubStartsWithoutOptionalDependency(String missing) {
         new WebApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class,
                     HubEndpointAutoConfiguration.class, HubInfoAutoConfiguration.class,
@@ -84,7 +84,7 @@ class OperatorConditionsTest {
     }
 
     @Test
-    void withoutAHubThereIsNothingToShow() {
+    void noActuatorBeansWhenHubIsDisabled() {
         this.runner.withPropertyValues("processhub.enabled=false", "management.endpoints.web.exposure.include=*")
             .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
             .withBean(ObservationRegistry.class, ObservationRegistry::create)
@@ -105,7 +105,7 @@ class OperatorConditionsTest {
     }
 
     @Test
-    void healthAndInfoOfTheApplicationTakeThePlaceOfOurs() {
+    void customHealthAndInfoContributorsReplaceDefaults() {
         HealthIndicator health = () -> Health.up().build();
         InfoContributor info = (builder) -> {
         };
@@ -125,7 +125,7 @@ class OperatorConditionsTest {
     }
 
     @Test
-    void anObserverOfTheApplicationIsUsedAndMayFail() {
+    void customObserverIsUsedAndMayThrow() {
         AtomicInteger asked = new AtomicInteger();
         this.runner.withUserConfiguration(WebMember.Idle.class)
             .withBean(ObservationRegistry.class, ObservationRegistry::create)

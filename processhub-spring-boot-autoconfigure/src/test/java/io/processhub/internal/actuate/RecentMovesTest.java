@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a member remembers of moves. */
+/** Tests for {@link RecentMoves}. */
 class RecentMovesTest {
 
     private static final MemberId A = new MemberId("a#1");
@@ -42,7 +42,7 @@ class RecentMovesTest {
     }
 
     @Test
-    void theNewestComeFirstAndOnlySoManyAreKept() {
+    void listsNewestFirstAndRetainsLastThousand() {
         LongStream.rangeClosed(1, 1500).forEach((epoch) -> moved("c", epoch, MoveReason.PLAN, false));
         assertThat(list()).extracting(MovePage.Move::epoch)
             .isEqualTo(LongStream.rangeClosed(501, 1500).boxed().toList().reversed());
@@ -51,7 +51,7 @@ class RecentMovesTest {
     }
 
     @Test
-    void howLongAMoveTookIsKnownOnceTheChildRuns() {
+    void durationIsKnownOnceChildRuns() {
         moved("c", 5, MoveReason.PLAN, false);
         passMillis(20);
         started("other", 5);
@@ -64,7 +64,7 @@ class RecentMovesTest {
     }
 
     @Test
-    void aTakeoverCountsFromTheLossOfTheHolder() {
+    void takeoverDurationStartsWhenPreviousMemberLeft() {
         this.moves.hear(new ProcessHubEvent.MemberLeft(new Member(A, "node-a", "a")));
         passMillis(300);
         moved("standby", 4, MoveReason.TAKEOVER, true);
@@ -75,7 +75,7 @@ class RecentMovesTest {
     }
 
     @Test
-    void ofTwoMovesOfAChildTheLaterOneWaitsForItsStart() {
+    void startCompletesOnlyTheLatestMove() {
         moved("c", 5, MoveReason.PLAN, false);
         moved("c", 6, MoveReason.PLAN, false);
         started("c", 6);

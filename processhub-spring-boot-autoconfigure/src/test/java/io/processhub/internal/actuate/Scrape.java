@@ -9,12 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What Prometheus reads from an application. */
+/** A parsed response of the Prometheus endpoint. */
 public record Scrape(List<Sample> samples, String text) {
 
     private static final Pattern LINE = Pattern.compile("([a-z_]+)(?:\\{(.*)})? (\\S+)");
 
-    /** One line. */
     record Sample(String name, String labels, double value) {
     }
 
@@ -30,7 +29,7 @@ public record Scrape(List<Sample> samples, String text) {
                 : Stream.empty();
     }
 
-    /** Names of the hubs' meters. */
+    /** Return the names of the ProcessHub meters. */
     public Set<String> meters() {
         return this.samples.stream()
             .map(Sample::name)
@@ -38,7 +37,10 @@ public record Scrape(List<Sample> samples, String text) {
             .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Sum of the samples of a name that carry all these labels; NaN if there is none. */
+    /**
+     * Return the sum of the samples with this name and all of these labels, or NaN if
+     * none match.
+     */
     public double sum(String name, String... labels) {
         Predicate<Sample> wanted = (sample) -> sample.name().equals(name)
                 && Stream.of(labels).allMatch(sample.labels()::contains);

@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What operators are shown of an application with several hubs. */
+/** Tests the endpoint, health, info and meters of an application with several hubs. */
 class SeveralHubsActuatorTest {
 
     private static WebMember member;
@@ -58,7 +58,7 @@ class SeveralHubsActuatorTest {
     }
 
     @Test
-    void theEndpointShowsEachHubAndActsOnTheOneThatIsNamed() {
+    void endpointListsEachHubAndActsOnSelectedHub() {
         startTwo();
         assertThat(member.get("/processhub").list("hubs").map((hub) -> hub.path("id").stringValue()))
             .containsExactly("games", "prices");
@@ -76,7 +76,7 @@ class SeveralHubsActuatorTest {
     }
 
     @Test
-    void theLoadOfMembersIsShownWhereItDecidesWhoGetsChildren() {
+    void memberLoadIsShownOnlyForLoadBalancerStrategy() {
         assertThat(member.get("/processhub/games/members").list("members")).singleElement()
             .satisfies((row) -> assertThat(row.path("load").doubleValue()).isBetween(0.0, 1.0));
         assertThat(member.get("/processhub/prices/members").list("members")).singleElement()
@@ -112,7 +112,7 @@ class SeveralHubsActuatorTest {
     }
 
     @Test
-    void metersAreTaggedWithTheirHubAlsoAfterAStop() {
+    void metersAreTaggedByHubAndSurviveHubRestart() {
         double restarts = soFar("processhub_child_restarts_total", "hub=\"prices\"");
         double starts = soFar("processhub_child_start_seconds_count", "hub=\"prices\"", "type=\"idle\"");
         startTwo();

@@ -34,7 +34,7 @@ import static org.awaitility.Awaitility.await;
 class StalledChildrenActuatorTest {
 
     @Test
-    void theyAreReportedByStep(CapturedOutput output) {
+    void stalledChildrenAreReportedByStep(CapturedOutput output) {
         new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
             .withUserConfiguration(SlowChild.class)
             .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))

@@ -33,7 +33,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Calls to children, traced by Brave. */
+/** Tests the tracing of calls to children with Brave. */
 class TraceTest {
 
     private static ConfigurableApplicationContext start(String... properties) {
@@ -52,7 +52,7 @@ class TraceTest {
 
     @Tag("long")
     @Test
-    void anAskFromOneJvmToAChildInAnotherIsOneTrace(@TempDir Path directory) throws IOException {
+    void askAcrossJvmsPropagatesTrace(@TempDir Path directory) throws IOException {
         TestCluster cluster = new TestCluster();
         Process other = TestJvm.start(OtherJvm.class, List.of(), List.of(), directory.resolve("log"),
                 List.of(cluster.properties()));
@@ -81,7 +81,7 @@ class TraceTest {
     }
 
     @Test
-    void callsAreNotObservedIfTheApplicationSaysSo() {
+    void callsAreNotObservedWhenObservationIsDisabled() {
         try (ConfigurableApplicationContext here = start(
                 new TestCluster().properties("management.observations.enable.processhub.message=false"))) {
             here.getBean(ProcessHubTemplate.class).start(ChildSpec.of("c", "traced", null)).join().orThrow();
@@ -91,7 +91,10 @@ class TraceTest {
         }
     }
 
-    /** Ends when its standard input does, so with the test. */
+    /**
+     * A second member, which exits when its standard input closes so that it cannot
+     * outlive the test.
+     */
     static final class OtherJvm {
 
         private OtherJvm() {
@@ -112,7 +115,7 @@ class TraceTest {
 
     }
 
-    /** Answers in which trace it was asked, and in which process. */
+    /** Replies with the current trace ID and process ID. */
     @HubProcess("traced")
     static class Traced implements ChildProcess<Void>, MessageReceiver<String> {
 

@@ -45,7 +45,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
-/** An application with a hub and Actuator on a port of its own, called over HTTP. */
+/**
+ * An application that runs a hub and exposes Actuator on a random port, with methods to
+ * call it over HTTP.
+ */
 public record WebMember(ConfigurableApplicationContext context, String base) implements AutoCloseable {
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -56,12 +59,14 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
         return start(List.of(Application.class), cluster, properties);
     }
 
-    /** Starts one whose connections to the others can be {@link #cut}. */
+    /**
+     * Start a member whose connections to other members can be blocked with {@link #cut}.
+     */
     public static WebMember startCuttable(TestCluster cluster, String... properties) {
         return start(List.of(Application.class, Cuttable.class), cluster, properties);
     }
 
-    /** Starts one with beans of a test. */
+    /** Start a member with an additional configuration class. */
     static WebMember startWith(Class<?> beans, TestCluster cluster, String... properties) {
         return start(List.of(Application.class, beans), cluster, properties);
     }
@@ -78,7 +83,9 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
                 "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/actuator");
     }
 
-    /** What was answered; a missing node if it is not JSON. */
+    /**
+     * An HTTP response. Its {@link #body()} is a missing node unless the content is JSON.
+     */
     record Answer(int status, String type, String text) {
 
         JsonNode body() {
@@ -129,7 +136,7 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
         return this.context.getBean(Cuttable.MEMBER, HazelcastInstance.class);
     }
 
-    /** Cuts the connections to another member, and lets nobody connect anew. */
+    /** Block communication with another member, including new connections. */
     public void cut(WebMember other) {
         SplitBrainTestSupport.blockCommunicationBetween(hazelcast(), other.hazelcast());
     }
@@ -142,7 +149,7 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
         return hub().localMember().id().value();
     }
 
-    /** Its boot id as it stands in a URL. */
+    /** Return the member's boot ID, encoded for use in a URL. */
     String encodedId() {
         return id().replace("#", "%23");
     }
@@ -159,7 +166,10 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     }
 
-    /** A Hazelcast member like the hub's own, over TCP, behind a firewall. */
+    /**
+     * Provides a Hazelcast member with the hub's default configuration and a test
+     * firewall on its TCP connections.
+     */
     @Configuration(proxyBeanMethods = false)
     static class Cuttable {
 
@@ -180,7 +190,10 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     }
 
-    /** What was audited. Boot's own store needs Spring Security. */
+    /**
+     * Records audit events, because Spring Boot's own repository requires Spring
+     * Security.
+     */
     static class Deeds extends AbstractAuditListener {
 
         private final ConcurrentLinkedQueue<AuditEvent> events = new ConcurrentLinkedQueue<>();
@@ -220,7 +233,10 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     }
 
-    /** Has a state, tells it, and keeps what it begins with. */
+    /**
+     * Checkpoints its initial state, appends each message to the state and replies with
+     * the result.
+     */
     @HubProcess("keeper")
     static class Keeper implements ChildProcess<Void>, Handover<String>, MessageReceiver<String> {
 
@@ -251,7 +267,7 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     }
 
-    /** Fails. */
+    /** Fails immediately on every start. */
     @HubProcess("doomed")
     static class Doomed implements ChildProcess<Void> {
 
@@ -262,14 +278,14 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     }
 
-    /** Does not stop until it may. */
+    /** Ignores stop requests until its ID is added to {@link #MAY_END}. */
     @HubProcess("stubborn")
     static class Stubborn implements ChildProcess<Void> {
 
-        /** Ids of children that have begun. */
+        /** The IDs of the children that have started. */
         static final Set<String> RUNNING = ConcurrentHashMap.newKeySet();
 
-        /** Ids of children that may end. */
+        /** The IDs of the children that may end. */
         static final Set<String> MAY_END = ConcurrentHashMap.newKeySet();
 
         @Override
@@ -277,7 +293,7 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
             RUNNING.add(child.key().value());
             while (!MAY_END.contains(child.key().value())) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-                // it is stubborn
+                // Ignore the interrupt.
                 Thread.interrupted();
             }
         }

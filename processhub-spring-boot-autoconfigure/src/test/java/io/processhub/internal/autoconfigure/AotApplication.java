@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** Starts a child in each of its hubs, asks it something, and ends. */
+/** Starts a child in each hub, calls it, and exits. */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @Import(AotApplication.Account.class)
@@ -38,7 +38,7 @@ public class AotApplication {
         }
     }
 
-    /** What the function is told. */
+    /** The arguments of the child type that is defined by a bean method. */
     record Word(String text) {
     }
 
@@ -50,14 +50,14 @@ public class AotApplication {
         return (child) -> HEARD.complete(child.args().text());
     }
 
-    /** By which it is called. */
+    /** The call interface of {@link Account}. */
     interface AccountApi {
 
         Account.Answer add(Account.Question question);
 
     }
 
-    /** Has arguments, a state and messages. */
+    /** A child with arguments, state and messages, all of which need reflection hints. */
     @HubProcess("account")
     static class Account
             implements ChildProcess<Account.Args>, Handover<Account.Balance>, AccountApi, MessageReceiver<String> {

@@ -68,7 +68,7 @@ class AotSwitchesTest {
             "management.health.defaults.enabled=false, management.health.processhub.enabled",
             "management.info.processhub.enabled=false, management.info.processhub.enabled",
             "management.endpoints.web.exposure.include=processhub, management.endpoints.web.exposure.include" })
-    void theStartFailsAndNamesTheProperty(String property, String named) {
+    void changedSwitchFailsStartupAndNamesProperty(String property, String named) {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> run(withDefaults, property).close())
             .withMessageContaining(named)
             .withMessageContaining("ahead-of-time");

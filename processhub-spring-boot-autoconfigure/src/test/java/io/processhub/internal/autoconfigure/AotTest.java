@@ -21,7 +21,7 @@ import org.springframework.context.aot.AbstractAotProcessor.Settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Applications that were processed ahead of time run as others do. */
+/** Runs an application that was processed ahead of time in a separate JVM. */
 @Tag("long")
 class AotTest {
 
@@ -38,7 +38,7 @@ class AotTest {
 
     @ParameterizedTest
     @MethodSource("hubs")
-    void theirChildrenRunAndAnswer(List<String> hubs) throws Exception {
+    void childrenRunAndRespond(List<String> hubs) throws Exception {
         List<String> arguments = Stream
             .of(new TestCluster()
                 .properties(
@@ -61,7 +61,9 @@ class AotTest {
             .doesNotContain("ERROR", "Full thread dump");
     }
 
-    /** One that does not end says in its log what its threads do. */
+    /**
+     * Wait for the process to exit. On timeout, dump its threads to its log and kill it.
+     */
     private static void awaitEnd(Process application) throws Exception {
         if (!application.waitFor(2, TimeUnit.MINUTES)) {
             new ProcessBuilder("kill", "-QUIT", String.valueOf(application.pid())).start().waitFor();

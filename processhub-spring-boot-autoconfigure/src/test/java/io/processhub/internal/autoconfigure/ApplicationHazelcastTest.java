@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Applications that use Hazelcast themselves. */
+/** Tests applications that use Hazelcast themselves. */
 class ApplicationHazelcastTest {
 
     private final ApplicationContextRunner runnerWithoutBootsModule = new ApplicationContextRunner()
@@ -39,7 +39,7 @@ class ApplicationHazelcastTest {
         .withConfiguration(AutoConfigurations.of(HazelcastAutoConfiguration.class));
 
     @Test
-    void aConfigurationOfTheApplicationIsCompletedAndUsed() {
+    void applicationConfigIsCompletedAndUsed() {
         this.runner.withUserConfiguration(OwnConfig.class).run((context) -> {
             assertThat(context).hasSingleBean(HazelcastInstance.class);
             assertThat(context.getBean(HazelcastInstance.class).getName()).startsWith("own-");
@@ -49,7 +49,7 @@ class ApplicationHazelcastTest {
     }
 
     @Test
-    void soItIsWithoutBootsModuleForHazelcast() {
+    void applicationConfigIsUsedWithoutBootHazelcastModule() {
         this.runnerWithoutBootsModule.withClassLoader(new FilteredClassLoader("org.springframework.boot.hazelcast"))
             .withUserConfiguration(OwnConfig.class)
             .run((context) -> {
@@ -59,7 +59,7 @@ class ApplicationHazelcastTest {
     }
 
     @Test
-    void anInstanceOfTheApplicationIsUsedIfItHasAllAHubNeeds() {
+    void suitableApplicationInstanceIsUsed() {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
             assertThat(instanceOfHub(context)).isSameAs(context.getBean("instance"));
             startAChild(context);
@@ -67,16 +67,16 @@ class ApplicationHazelcastTest {
     }
 
     @Test
-    void anInstanceForOtherPurposesIsLeftAlone() {
+    void instanceThatIsNotDefaultCandidateIsIgnored() {
         this.runner.withUserConfiguration(InstanceForOtherPurposes.class).run((context) -> {
             assertThat(instanceOfHub(context)).isNotSameAs(context.getBean("instance"));
             startAChild(context);
         });
     }
 
-    /** It connects to a cluster of somebody else, who is not there at the moment. */
+    /** The client is configured for an unrelated cluster that is not running. */
     @Test
-    void aClientOfTheApplicationHasAMemberOfOursBesideIt() {
+    void hubStartsOwnMemberWhenApplicationHasClient() {
         this.runner.withUserConfiguration(Client.class).run((context) -> {
             assertThat(context).hasSingleBean(HazelcastInstance.class);
             assertThat(context.getBean(HazelcastInstance.class)).isSameAs(context.getBean("client"))
@@ -86,7 +86,7 @@ class ApplicationHazelcastTest {
     }
 
     @Test
-    void aFileOfTheApplicationIsCompletedAndUsed() {
+    void applicationConfigFileIsCompletedAndUsed() {
         this.runner.withPropertyValues("spring.hazelcast.config=classpath:own-hazelcast.xml").run((context) -> {
             assertThat(instanceOfHub(context)).isSameAs(context.getBean(HazelcastInstance.class));
             assertThat(instanceOfHub(context).getConfig().getProperty("own")).isEqualTo("yes");

@@ -42,16 +42,19 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children that need what an ordinary application starts late and closes early. */
+/**
+ * Tests children that depend on resources that the application starts late and closes
+ * early.
+ */
 class ApplicationLifeTest {
 
     private static final int CHILDREN = 60;
 
-    /** What children have thrown, on all members. */
+    /** The exceptions thrown by children on all members. */
     private static final Queue<Throwable> FAILURES = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
-    void forget() {
+    void clearFailures() {
         FAILURES.clear();
     }
 
@@ -66,7 +69,7 @@ class ApplicationLifeTest {
     }
 
     @Test
-    void childrenRunWhileAllTheirSurroundingsDo() {
+    void childrenRunOnlyWhileTheirDependenciesAreAvailable() {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
             TestMember first = cluster.members().getFirst();
@@ -77,7 +80,7 @@ class ApplicationLifeTest {
     }
 
     @Test
-    void childrenGoElsewhereWhileTheirContextIsStopped() {
+    void childrenMoveToAnotherMemberWhileContextIsStopped() {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
             TestMember first = cluster.members().getFirst();
@@ -91,7 +94,7 @@ class ApplicationLifeTest {
         }
     }
 
-    /** As Spring does with the contexts of tests while others are in use. */
+    /** Spring pauses a cached test context while another one is in use. */
     @Test
     void childrenWaitWhileTheirContextIsPaused() {
         try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(1)) {
@@ -108,7 +111,7 @@ class ApplicationLifeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
-    void childrenMayUseWhatBelongsToAParentOfTheirContext(boolean parentCloses) {
+    void childrenMayUseBeansOfParentContext(boolean parentCloses) {
         try (ConfigurableApplicationContext parent = Applications.run(new SpringApplicationBuilder(Application.class),
                 "processhub.enabled=false");
                 ConfigurableApplicationContext context = Applications.run(
@@ -121,7 +124,9 @@ class ApplicationLifeTest {
         }
     }
 
-    /** What is closed by hooks of their own closes beside everything else. */
+    /**
+     * Resources with their own JVM shutdown hooks close concurrently with the context.
+     */
     @Test
     void noChildIsLostWhenAJvmGetsASigterm(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
@@ -145,7 +150,10 @@ class ApplicationLifeTest {
         }
     }
 
-    /** Something of it ends as soon as the JVM does. */
+    /**
+     * An application with a shutdown hook that closes a resource as soon as the JVM
+     * starts to exit.
+     */
     static class Closing extends Application {
 
         public static void main(String[] args) {
@@ -188,7 +196,10 @@ class ApplicationLifeTest {
 
     }
 
-    /** A client, a cache that a runner fills, and something that hears of the end. */
+    /**
+     * Simulates a client connection and a cache that a runner fills and a {@link
+     * ContextClosedEvent} clears.
+     */
     static class Surroundings implements SmartLifecycle {
 
         private final AtomicBoolean connected = new AtomicBoolean();

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 
 import static org.awaitility.Awaitility.await;
 
-/** Members of a cluster of its own, each a whole application in this JVM. */
+/** Runs Spring Boot applications in this JVM as the members of an isolated cluster. */
 final class Applications implements AutoCloseable {
 
     static final Duration LONG = Duration.ofSeconds(60);
@@ -40,7 +40,7 @@ final class Applications implements AutoCloseable {
         return context;
     }
 
-    /** Starts several, and waits until they see each other and have a quorum. */
+    /** Start several members and wait until they see each other and have a quorum. */
     List<ProcessHubTemplate> startAll(int count, Class<?> application, String... properties) {
         List<ProcessHubTemplate> hubs = IntStream.range(0, count)
             .mapToObj((i) -> start(application, properties).getBean(ProcessHubTemplate.class))
@@ -50,7 +50,7 @@ final class Applications implements AutoCloseable {
         return hubs;
     }
 
-    /** All members end as in a power cut: none has time for anything. */
+    /** Terminate all members at the same time, without a graceful shutdown. */
     void killAll() {
         List<Thread> kills = this.contexts.stream()
             .map((context) -> context.getBean("processHubHazelcastInstance", HazelcastInstance.class))
@@ -66,7 +66,10 @@ final class Applications implements AutoCloseable {
         this.contexts.clear();
     }
 
-    /** The database that {@code test.database} names, if it does. */
+    /**
+     * Defines a data source for the URL in {@code test.database}, if that property is
+     * set.
+     */
     static class Database {
 
         @Bean
@@ -80,7 +83,7 @@ final class Applications implements AutoCloseable {
 
     }
 
-    /** Starts one that its caller closes. */
+    /** Start an application that the caller must close. */
     static ConfigurableApplicationContext run(SpringApplicationBuilder application, String... properties) {
         return application.web(WebApplicationType.NONE)
             .run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));

@@ -40,7 +40,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The arbiter connects as the application's pool does, and does not wait for the pool.
+ * Tests that the arbiter connects with the settings of the application's pool without
+ * waiting for a pooled connection.
  */
 class ArbiterConnectionTest {
 
@@ -169,7 +170,7 @@ class ArbiterConnectionTest {
     }
 
     @Test
-    void anotherKindOfPoolLendsOneConnectionThatTheArbiterKeeps() throws SQLException {
+    void arbiterHoldsOneConnectionOfNonHikariPool() throws SQLException {
         JdbcConnectionPool other = JdbcConnectionPool.create("jdbc:h2:mem:arbiter-" + this.user, "sa", "secret");
         other.setMaxConnections(2);
         createArbiter(other);

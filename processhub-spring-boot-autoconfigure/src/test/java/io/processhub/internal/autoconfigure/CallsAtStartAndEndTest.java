@@ -26,12 +26,15 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Calls to children from an application that is still starting, or closes already. */
+/** Tests calls to children while the application is starting or shutting down. */
 class CallsAtStartAndEndTest {
 
-    /** As a web server does with the requests that are under way. */
+    /**
+     * Simulates a web server that completes in-flight requests during a graceful
+     * shutdown.
+     */
     @Test
-    void whatIsAnsweredWhileTheApplicationClosesMayCallChildren() {
+    void childrenCanBeCalledDuringGracefulShutdown() {
         try (Applications applications = new Applications()) {
             ConfigurableApplicationContext first = applications.start(Serving.class);
             ProcessHubTemplate other = applications.start(Asking.class).getBean(ProcessHubTemplate.class);
@@ -45,7 +48,7 @@ class CallsAtStartAndEndTest {
     }
 
     @Test
-    void nobodyWaitsForChildrenOfAnOnlyMemberThatCloses() {
+    void callFailsImmediatelyWhenLastMemberShutsDown() {
         try (Applications applications = new Applications()) {
             ConfigurableApplicationContext only = applications.start(Serving.class);
             only.getBean(ProcessHubTemplate.class).start(ChildSpec.of("a", Listener.class)).join().orThrow();
@@ -56,7 +59,7 @@ class CallsAtStartAndEndTest {
     }
 
     @Test
-    void aHubGoesOnWhenAContextBelowItsOwnCloses() {
+    void hubKeepsRunningWhenChildContextCloses() {
         try (ConfigurableApplicationContext parent = Applications.run(new SpringApplicationBuilder(Asking.class),
                 new TestCluster().properties())) {
             Applications
@@ -76,7 +79,7 @@ class CallsAtStartAndEndTest {
     }
 
     @Test
-    void aRunnerThatDoesNotReturnHoldsChildrenBackForAWhileOnly() {
+    void blockingRunnerDelaysChildrenOnlyUntilStartupTimeout() {
         try (Applications applications = new Applications()) {
             applications.start(Waiting.class, "processhub.startup-timeout=100ms", "processhub.children[0].id=listener",
                     "processhub.children[0].type=listener");

@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** How children of an ordinary application begin, fail and end. */
+/** Tests how children start, fail and end in a Spring Boot application. */
 @ExtendWith(OutputCaptureExtension.class)
 class ChildLifeTest {
 
@@ -55,7 +55,7 @@ class ChildLifeTest {
     }
 
     @Test
-    void noCallReachesAChildThatHasNotBegun() {
+    void callsWaitUntilChildHasInitialized() {
         List<ChildSpec> specs = IntStream.range(0, 50)
             .mapToObj((i) -> ChildSpec.of("beginner" + i, Beginner.class))
             .toList();
@@ -74,7 +74,7 @@ class ChildLifeTest {
     }
 
     @Test
-    void aStartThatWaitsAnswersThatTheChildRunsOrWhyItCouldNotBeBuilt() {
+    void awaitBuiltReportsRunningChildOrCreationFailure() {
         assertThat(hub.start(ChildSpec.of("plain", Informed.class)).join().started().get(ChildKey.of("plain")))
             .extracting(Claim::state)
             .containsExactly(Claim.State.STARTING);
@@ -92,7 +92,7 @@ class ChildLifeTest {
     }
 
     @Test
-    void aChildThatCannotBeBuiltRollsItsCallBack() {
+    void creationFailureRollsBackBatch() {
         StartResult result = hub
             .startAll(List.of(ChildSpec.of("first", Informed.class), ChildSpec.of("second", Broken.class)),
                     UNTIL_BUILT.onFailure(StartOptions.OnFailure.ROLLBACK))
@@ -103,7 +103,7 @@ class ChildLifeTest {
     }
 
     @Test
-    void aPermanentChildThatReturnsAtOnceIsNamedWithWhatHelps(CapturedOutput output) {
+    void permanentChildThatReturnsImmediatelyIsReportedWithHint(CapturedOutput output) {
         hub.startAll(List.of(ChildSpec.of("hasty1", Hasty.class), ChildSpec.of("hasty2", Hasty.class)))
             .join()
             .orThrow();
@@ -116,7 +116,7 @@ class ChildLifeTest {
     }
 
     @Test
-    void anErrorThatIsOverIsForgotten() {
+    void errorIsClearedAfterRecovery() {
         hub.start(ChildSpec.of("clumsy", Clumsy.class)).join().orThrow();
         await().until(() -> claim("clumsy").error() != null);
         await().until(() -> claim("clumsy").error() == null);

@@ -29,7 +29,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Who is taken into a cluster, and who is not. */
+/** Tests that the cluster secret controls which members can join. */
 @ExtendWith(OutputCaptureExtension.class)
 class ClusterSecretTest {
 
@@ -47,7 +47,7 @@ class ClusterSecretTest {
 
     @ParameterizedTest
     @MethodSource("strangers")
-    void aMemberWithAnotherSecretOrNoneOrOfAnotherClusterIsNotTakenInAndBothSidesSaySo(List<String> settings,
+    void joinWithWrongSecretOrClusterNameIsRejectedAndLoggedOnBothSides(List<String> settings,
             CapturedOutput output) {
         List<ProcessHubTemplate> members = this.applications.startAll(2, Application.class, SECRET + "open sesame");
         ProcessHubTemplate stranger = this.applications.start(Application.class, settings.toArray(String[]::new))
@@ -58,7 +58,8 @@ class ClusterSecretTest {
         await().untilAsserted(() -> assertThat(output.toString().lines())
             .anyMatch((line) -> line.contains("invalid join request from [" + address.replace(":", "]:"))
                     && line.contains("different cluster"))
-            // who has no secret takes it for another application on the same machine
+            // A member without a secret assumes an unrelated application on the same
+            // machine and logs nothing.
             .anyMatch(
                     (line) -> settings.isEmpty() || line.contains("the target cluster has a different cluster-name")));
         assertThat(output).contains("in cluster '" + this.applications.cluster.name() + "' with a secret")
@@ -71,22 +72,25 @@ class ClusterSecretTest {
     }
 
     @Test
-    void aSecretThatIsBlankIsRefused() {
+    void blankSecretIsRejected() {
         runner(SECRET).run((context) -> assertThat(context).getFailure()
             .rootCause()
             .hasMessageContaining("secret: blank (expected: a long random string)"));
     }
 
     @Test
-    void aConfigurationOfTheApplicationIsGivenItToo() {
+    void secretIsAppliedToApplicationConfig() {
         runner(SECRET + "open sesame").withBean(Config.class, ClusterSecretTest::ownConfig)
             .run((context) -> assertThat(ClusterSecret
                 .isIn(context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class).getConfig())).isTrue());
     }
 
-    /** In every line, as Hazelcast does by default, and in the names of its threads. */
+    /**
+     * By default, Hazelcast includes the cluster name in every log line and in its thread
+     * names.
+     */
     @Test
-    void whoeverReadsTheLogCannotJoinWithWhatItSays(CapturedOutput output) {
+    void logDoesNotRevealTokenDerivedFromSecret(CapturedOutput output) {
         Config own = HazelcastConfigs.tellAll(ownConfig()).setProperty("hazelcast.logging.details.enabled", "true");
         this.logging.setLogLevel("com.hazelcast", LogLevel.INFO);
         runner(SECRET + "open sesame").withBean(Config.class, () -> own).run((context) -> {
@@ -99,7 +103,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void anInstanceOfTheApplicationThatLetsEveryoneInIsRefused() {
+    void applicationInstanceWithoutSecretIsRejected() {
         runner(SECRET + "open sesame")
             .withBean(HazelcastInstance.class, () -> HazelcastMember.start(ownConfig()),
                     (bean) -> bean.setDestroyMethodName("shutdown"))

@@ -30,7 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two members of this JVM, with more children that compute than there are processors.
+ * Tests two members in one JVM that run more CPU-bound children than there are
+ * processors.
  */
 class ComputingChildrenTest {
 
@@ -41,7 +42,7 @@ class ComputingChildrenTest {
     private static ClusterTestKit cluster;
 
     @BeforeAll
-    static void compute() {
+    static void startCpuBoundChildren() {
         cluster = ClusterTestKit.of(Application.class).start(2);
         List<ChildSpec> specs = new ArrayList<>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
@@ -57,7 +58,7 @@ class ComputingChildrenTest {
     }
 
     @Test
-    void othersStartAnswerAndMove() {
+    void otherChildrenStartRespondAndMove() {
         ChildSpec[] specs = { ChildSpec.of("a", Listener.class), ChildSpec.of("b", Listener.class),
                 ChildSpec.of("c", Listener.class) };
         cluster.hub().startAll(List.of(specs)).join().orThrow();
@@ -69,7 +70,7 @@ class ComputingChildrenTest {
     }
 
     @Test
-    void whatADeadMemberRanIsTakenOver() {
+    void childrenOfKilledMemberAreTakenOver() {
         TestMember third = cluster.join();
         List<ChildSpec> specs = IntStream.range(0, 20)
             .mapToObj((i) -> ChildSpec.of("orphan" + i, Listener.class))
@@ -85,9 +86,9 @@ class ComputingChildrenTest {
         assertThat(cluster.hub().ask(orphan, "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(true);
     }
 
-    /** They keep their carriers, though they compute nothing. */
+    /** Waiting for class initialization pins the carrier thread without using the CPU. */
     @Test
-    void childrenThatWaitForAClassToBeInitializedStopNobodyEither() {
+    void childrenWaitingForClassInitializationDoNotStarveOthers() {
         List<ChildSpec> specs = IntStream.range(0, Runtime.getRuntime().availableProcessors() + 2)
             .mapToObj((i) -> ChildSpec.of("early" + i, Early.class))
             .toList();
@@ -102,13 +103,13 @@ class ComputingChildrenTest {
     }
 
     @Test
-    void timeLimitsEnd() {
+    void callTimeoutsStillFire() {
         cluster.hub().start(ChildSpec.of("deaf", Listener.class)).join().orThrow();
         assertThat(cluster.hub().ask("deaf", "wait", Boolean.class, Duration.ofSeconds(1))).failsWithin(SOON);
     }
 
     @Test
-    void thoseThatComputeAreNamedWithTheirStacks() {
+    void cpuBoundChildrenAreReportedWithStacks() {
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(cluster.members())
                 .anySatisfy((member) -> assertThat(health(member).getDetails().get("computing")).asString()
@@ -123,7 +124,7 @@ class ComputingChildrenTest {
     }
 
     @Test
-    void aTypeThatComputesHasThreadsOfTheMachine() {
+    void computingTypeRunsOnPlatformThreads() {
         cluster.hub().start(ChildSpec.of("planner", RoutePlanner.class)).join().orThrow();
         assertThat(cluster.hub().ask("planner", "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(false);
     }
@@ -159,7 +160,7 @@ class ComputingChildrenTest {
 
     }
 
-    /** Its initialization waits for something. */
+    /** A class whose static initializer blocks until the test releases it. */
     private static final class Late {
 
         private static final boolean THERE = arrive();

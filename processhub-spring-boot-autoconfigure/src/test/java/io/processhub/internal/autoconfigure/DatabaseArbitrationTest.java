@@ -19,7 +19,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Applications that let their database have the casting vote. */
+/** Tests applications that use their database as the arbiter. */
 class DatabaseArbitrationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -28,7 +28,7 @@ class DatabaseArbitrationTest {
         .withPropertyValues("processhub.partition-tolerance.strategy=database",
                 "processhub.partition-tolerance.database.outage=30s");
 
-    /** A pool of one connection, which the application has taken. */
+    /** Create a pool with a single connection, so that a test can exhaust it. */
     private static HikariDataSource exhausted() {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -38,7 +38,7 @@ class DatabaseArbitrationTest {
     }
 
     @Test
-    void theDatabaseNamesTheMemberAlsoWhenItsPoolIsExhausted() {
+    void memberBecomesVoterWhilePoolIsExhausted() {
         this.runner.withBean(HikariDataSource.class, DatabaseArbitrationTest::exhausted).run((context) -> {
             assertThat(context.getBean(HubSettings.class).partitionTolerance())
                 .isEqualTo(new DatabaseArbiter(Duration.ofSeconds(30)));
@@ -53,7 +53,7 @@ class DatabaseArbitrationTest {
     }
 
     @Test
-    void aTableThatOnlyThePoolFindsIsReadThroughThePool() {
+    void tableInSchemaOfPoolIsFound() {
         this.runner.withBean(HikariDataSource.class, () -> {
             HikariDataSource pool = exhausted();
             pool.setMaximumPoolSize(3);
@@ -64,7 +64,7 @@ class DatabaseArbitrationTest {
     }
 
     @Test
-    void withoutADatabaseTheStartSaysWhatIsMissing() {
+    void startupFailureNamesMissingPrerequisite() {
         this.runner.run((context) -> assertThat(context).getFailure()
             .rootCause()
             .hasMessageContaining("uses a database as arbiter, but there is no DataSource"));

@@ -27,19 +27,19 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members end while their pools have no connection to give. */
+/** Tests members that shut down while their connection pools are exhausted. */
 @ExtendWith(OutputCaptureExtension.class)
 class DatabaseAwayAtTheEndTest {
 
-    private final String house = UUID.randomUUID().toString();
+    private final String scope = UUID.randomUUID().toString();
 
-    private final String url = "jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1";
+    private final String url = "jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1";
 
     @AutoClose
     private final Applications applications = new Applications();
 
     @Test
-    void theEndWaitsForItOnceAndSaysHowManyStatesAreNotWritten(CapturedOutput output) throws Exception {
+    void shutdownWaitsOnceAndLogsNumberOfUnwrittenStates(CapturedOutput output) throws Exception {
         ConfigurableApplicationContext application = start();
         startFive(application);
         List<Connection> taken = takeAll(application);
@@ -49,7 +49,7 @@ class DatabaseAwayAtTheEndTest {
     }
 
     @Test
-    void aMemberThatLeavesOthersBehindLeavesThemItsStatesToWrite(CapturedOutput output) throws Exception {
+    void remainingMemberWritesStatesOfMemberThatLeft(CapturedOutput output) throws Exception {
         ConfigurableApplicationContext first = start();
         ConfigurableApplicationContext second = start();
         ProcessHubTemplate hub = second.getBean(ProcessHubTemplate.class);
@@ -66,7 +66,7 @@ class DatabaseAwayAtTheEndTest {
     }
 
     @Test
-    void membersThatEndTogetherWriteAll() throws Exception {
+    void concurrentShutdownWritesAllStates() throws Exception {
         ConfigurableApplicationContext first = start();
         ConfigurableApplicationContext second = start();
         startFive(first);
@@ -85,14 +85,14 @@ class DatabaseAwayAtTheEndTest {
                 "processhub.durability.cluster-settle=1s");
     }
 
-    /** Returns when each has kept a state. */
+    /** Start five children and wait until each has saved a checkpoint. */
     private void startFive(ConfigurableApplicationContext application) {
         List<ChildSpec> specs = IntStream.range(0, 5)
-            .mapToObj((i) -> ChildSpec.of("t-" + i, Tenant.class, new Lodger.Args(this.house)))
+            .mapToObj((i) -> ChildSpec.of("t-" + i, Tenant.class, new Lodger.Args(this.scope)))
             .toList();
         application.getBean(ProcessHubTemplate.class).startAll(specs).join().orThrow();
         await().atMost(Applications.LONG)
-            .until(() -> specs.stream().allMatch((spec) -> Tenant.KEPT.containsKey(this.house + "/" + spec.key())));
+            .until(() -> specs.stream().allMatch((spec) -> Tenant.KEPT.containsKey(this.scope + "/" + spec.key())));
     }
 
     private static List<Connection> takeAll(ConfigurableApplicationContext application) throws SQLException {

@@ -32,14 +32,14 @@ import org.springframework.context.event.EventListener;
 
 import static org.awaitility.Awaitility.await;
 
-/** Two versions of a small application: the second one has another type of child. */
+/** A small application in two versions. The second version adds a child type. */
 @PlainApplication
 @Import(DeployedApplication.Counter.class)
 class DeployedApplication {
 
     /**
-     * Tells the witness of this test, and goes on when that has heard it. On a thread of
-     * its own: an interrupt of the child would close the socket.
+     * Reports events to the {@link DeploymentWitness} and waits for each acknowledgment.
+     * Uses its own thread, because interrupting the child would close the socket.
      */
     static final class Line {
 
@@ -72,7 +72,7 @@ class DeployedApplication {
 
     }
 
-    /** Counts by steps, and goes on where it was. */
+    /** Counts in steps and resumes from its handed-over state. */
     @HubProcess("counter")
     static class Counter implements ChildProcess<Counter.@Nullable Args>, Handover<Long> {
 
@@ -84,7 +84,6 @@ class DeployedApplication {
             this.witness = witness;
         }
 
-        /** By how much it counts. */
         record Args(int step) {
         }
 
@@ -122,7 +121,7 @@ class DeployedApplication {
         return new Line(port, member + " " + version);
     }
 
-    /** A type that the first version does not have. */
+    /** A child type that exists only in the second version. */
     @Bean
     @HubProcess("report")
     @Profile("v2")
@@ -149,7 +148,7 @@ class DeployedApplication {
         };
     }
 
-    /** Up is who takes children. */
+    /** Report "up" once this member accepts children. */
     @EventListener
     void ready(ApplicationReadyEvent event) {
         ProcessHubTemplate hub = event.getApplicationContext().getBean(ProcessHubTemplate.class);

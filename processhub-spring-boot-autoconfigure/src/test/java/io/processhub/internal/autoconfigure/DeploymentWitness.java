@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Hears from children in other JVMs when they begin and end, on a port of loopback, and
- * notes what should not be. They go on when they have been heard, so that nothing is
- * heard in another order than it happened.
+ * Receives start and end events from children in other JVMs over loopback and records
+ * violations. Children wait for each acknowledgment, so events arrive in the order in
+ * which they happened.
  */
 final class DeploymentWitness implements AutoCloseable {
 
@@ -37,11 +37,10 @@ final class DeploymentWitness implements AutoCloseable {
     private final Queue<String> faults = new ConcurrentLinkedQueue<>();
 
     /**
-     * A child at work.
-     *
-     * @param member name of the JVM
-     * @param version of the application there
-     * @param step its argument
+     * A running child.
+     * @param member the name of its JVM
+     * @param version the application version in that JVM
+     * @param step the child's argument
      */
     record Work(String member, String version, int step) {
     }
@@ -63,7 +62,7 @@ final class DeploymentWitness implements AutoCloseable {
             }
         }
         catch (IOException ex) {
-            // the test is over
+            // The server socket was closed at the end of the test.
         }
     }
 
@@ -79,11 +78,14 @@ final class DeploymentWitness implements AutoCloseable {
             }
         }
         catch (IOException ex) {
-            // that JVM has ended
+            // The member's JVM has exited.
         }
     }
 
-    /** What, member, version, and of children: id, step, count. */
+    /**
+     * Handle an event: its kind, member and version, followed for a child by its ID, step
+     * and count.
+     */
     private synchronized void hear(String[] words) {
         switch (words[0]) {
             case "up" -> this.up.add(words[1]);
@@ -120,13 +122,13 @@ final class DeploymentWitness implements AutoCloseable {
         return Map.copyOf(this.running);
     }
 
-    /** A child that was stopped begins anew. */
+    /** Discard the history of a stopped child, so that it may start from scratch. */
     void forget(String id) {
         this.counts.remove(id);
         this.lastMember.remove(id);
     }
 
-    /** How often each child has moved since this was asked last. */
+    /** Return how often each child has moved since the previous call. */
     synchronized Map<String, Integer> takeMoves() {
         Map<String, Integer> taken = Map.copyOf(this.moves);
         this.moves.clear();

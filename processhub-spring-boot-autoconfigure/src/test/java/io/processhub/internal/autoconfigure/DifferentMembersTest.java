@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members of one hub that do not have the same children, types and sources. */
+/** Tests members of one hub that have different children, child types and sources. */
 class DifferentMembersTest {
 
     private static final int CHILDREN = 20;
@@ -28,7 +28,7 @@ class DifferentMembersTest {
     private final Applications members = new Applications();
 
     @Test
-    void whoOnlyCallsChildrenIsGivenNoneAndKeepsNoSourceFromBeingAsked() {
+    void callerOnlyMemberGetsNoChildrenAndDoesNotBlockSourcePolling() {
         this.members.start(Caller.class);
         ProcessHubTemplate worker = this.members.start(Worker.class).getBean(ProcessHubTemplate.class);
         await().atMost(Applications.LONG)
@@ -37,7 +37,7 @@ class DifferentMembersTest {
     }
 
     @Test
-    void aChildOfTheConfigurationGoesOnAsAnotherType() {
+    void configuredChildCanChangeType() {
         String id = "processhub.children[0].id=listed";
         String type = "processhub.children[0].type=";
         ProcessHubTemplate first = this.members.start(Worker.class, id, type + "reader")

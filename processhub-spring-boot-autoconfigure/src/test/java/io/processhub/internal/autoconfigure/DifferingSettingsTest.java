@@ -34,7 +34,10 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** While settings are changed member by member, all go by those of the eldest. */
+/**
+ * Tests that all members follow the oldest member's settings during a rolling
+ * configuration change.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class DifferingSettingsTest {
 
@@ -48,7 +51,7 @@ class DifferingSettingsTest {
     }
 
     @Test
-    void anotherRingMovesNobodyToAndFro(CapturedOutput output) {
+    void differingRingSettingsAreReportedAndDoNotCauseFlapping(CapturedOutput output) {
         String name = "processhub.distribution.consistent-hashing.virtual-nodes";
         ConfigurableApplicationContext eldest = start();
         startChildren(eldest);
@@ -70,7 +73,7 @@ class DifferingSettingsTest {
     }
 
     @Test
-    void replicasOnOneSideOnlyComeWhenTheOtherOneHasGone() {
+    void replicationTakesEffectAfterOldestMemberLeaves() {
         ConfigurableApplicationContext eldest = start();
         startChildren(eldest);
         String[] replicas = { "processhub.redundancy.strategy=replication" };
@@ -100,8 +103,8 @@ class DifferingSettingsTest {
     }
 
     /**
-     * Waits until all children are where both say that they belong: then none has a
-     * reason to move.
+     * Wait until both members compute the same owners and every child runs on them, so
+     * that no further moves are due.
      */
     private static void assertOwnersAgree(ConfigurableApplicationContext one, ConfigurableApplicationContext other,
             int copies) {

@@ -43,10 +43,12 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Members that find each other through a registry and start at the same moment. */
+/**
+ * Tests members that start concurrently and find each other through a service registry.
+ */
 class DiscoveryJoinTest {
 
-    /** Each has ports of its own, far from the others': nobody is found by trying. */
+    /** Each member has a separate port range, so that none is found by probing ports. */
     private final List<TestCluster> ports = List.of(new TestCluster(), new TestCluster(), new TestCluster());
 
     private final String name = this.ports.getFirst().name();
@@ -66,7 +68,7 @@ class DiscoveryJoinTest {
     }
 
     @Test
-    void threeOfASimpleRegistryFormOneClusterAndRunTheirChildrenOnce() {
+    void membersInSimpleRegistryFormOneClusterAndRunEachChildOnce() {
         String[] instances = IntStream.range(0, 3).mapToObj(this::instance).flatMap(Stream::of).toArray(String[]::new);
         startAll(3, Census.class, instances);
         awaitOneCluster(3);
@@ -80,7 +82,7 @@ class DiscoveryJoinTest {
     }
 
     @Test
-    void twoThatARegistryShowsToEachOtherLateHoldTheirChildrenBackUntilTheyAreTogether() {
+    void childrenWaitUntilRegistryListsBothMembers() {
         startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");
         await().atMost(Applications.LONG).until(() -> instances().size() == 2);
         assertThat(instances()).allSatisfy((one) -> assertThat(one.getCluster().getMembers()).hasSize(1));
@@ -91,7 +93,7 @@ class DiscoveryJoinTest {
     }
 
     @Test
-    void twoOfARegistryThatListsOnlyWhoIsAliveDoNotWaitForEachOtherInVain() {
+    void membersDoNotDeadlockWhenRegistryListsOnlyLiveInstances() {
         startAll(2, Alive.class, "processhub.cluster.join.mode=discovery-client");
         awaitOneCluster(2);
         assertThat(Census.MOST).hasSize(3).allSatisfy((child, most) -> assertThat(most).isEqualTo(1));
@@ -139,11 +141,11 @@ class DiscoveryJoinTest {
         await().atMost(Applications.LONG).until(() -> Census.MOST.size() == 3);
     }
 
-    /** A child that counts how many of it run at once, in all members. */
+    /** Counts its concurrent instances across all members. */
     @HubProcess("census")
     static class Census implements ChildProcess<Void> {
 
-        /** The most that have been. */
+        /** The peak number of concurrent instances, by child ID. */
         static final Map<String, Integer> MOST = new ConcurrentHashMap<>();
 
         private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
@@ -164,7 +166,7 @@ class DiscoveryJoinTest {
 
     }
 
-    /** Its registry shows nobody at first. */
+    /** An application whose service registry is initially empty. */
     @Import(Census.class)
     static class Late {
 
@@ -176,7 +178,8 @@ class DiscoveryJoinTest {
     }
 
     /**
-     * Its registry shows whoever says that it is alive, which is before it has started.
+     * An application that registers when it reports liveness, which happens before
+     * startup completes.
      */
     static class Alive extends Late {
 

@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The applications that the documentation shows, with the settings that it shows. */
+/** Runs the applications in the documentation with their documented settings. */
 class DocumentedApplicationsTest {
 
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
@@ -32,7 +32,7 @@ class DocumentedApplicationsTest {
     private final Applications applications = new Applications();
 
     @Test
-    void theHubsOfTheDocumentationRun(@TempDir Path directory) throws IOException {
+    void severalHubsExampleRuns(@TempDir Path directory) throws IOException {
         ConfigurableApplicationContext application = this.applications.start(SeveralHubsTogether.class,
                 settings(directory, "configuration.md", "## Several hubs"));
         assertThat(application.getBeansOfType(ProcessHubTemplate.class)).containsOnlyKeys("games", "prices");
@@ -47,7 +47,7 @@ class DocumentedApplicationsTest {
     }
 
     @Test
-    void whenOneOfTheQuickStartIsKilledTheOtherRunsAllFour(@TempDir Path directory) throws IOException {
+    void quickStartSurvivorRunsAllFourChildren(@TempDir Path directory) throws IOException {
         String settings = settings(directory, "quick-start.md", "application.yml");
         ProcessHubTemplate hub = this.applications.start(FeedsApplication.class, settings)
             .getBean(ProcessHubTemplate.class);
@@ -57,7 +57,10 @@ class DocumentedApplicationsTest {
         await().atMost(Applications.LONG).until(() -> hub.children(Scope.LOCAL).size() == 4);
     }
 
-    /** The first settings after some text, as a file for an application. */
+    /**
+     * Write the first YAML block after the given text to a file and return the property
+     * that loads it.
+     */
     private static String settings(Path directory, String document, String after) throws IOException {
         String text = Files.readString(Path.of("..", "docs", document));
         Matcher snippet = YAML.matcher(text);

@@ -37,7 +37,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Durable children as applications configure them, rightly and wrongly. */
+/** Tests valid and invalid durability settings and their failure reports. */
 @ExtendWith(OutputCaptureExtension.class)
 class DurabilityReportTest {
 
@@ -69,13 +69,13 @@ class DurabilityReportTest {
     }
 
     @Test
-    void unlessAskedForNothingIsStoredWhateverDatabaseThereIs() {
+    void durabilityIsOffByDefaultEvenWithDataSource() {
         this.none.withBean(DataSource.class, Databases::inMemory)
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(RegistryStore.class));
     }
 
     @Test
-    void aBlankBehindTheValueChangesNothing() {
+    void trailingSpaceInStorePropertyIsIgnored() {
         this.none.withBean(DataSource.class, Databases::inMemory)
             .withInitializer((context) -> context.getEnvironment()
                 .getPropertySources()
@@ -84,7 +84,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void theStoreIsTheMapsAndItsSettingsArrive() {
+    void jdbcStoreBacksRegistryMapAndSettingsAreBound() {
         this.runner.withPropertyValues(PREFIX + "cluster-settle=7s", PREFIX + "recovery-rate=42").run((context) -> {
             assertThat(context).hasSingleBean(RegistryStore.class);
             assertThat(context.getBean(HubSettings.class).recovery())
@@ -107,7 +107,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void anInstanceOfTheApplicationThatDoesNotStoreIsRefused() {
+    void applicationInstanceWithoutMapStoresIsRejected() {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
             assertThat(rootOf(context)).isInstanceOf(HubStartException.class)
                 .hasMessageContainingAll(
@@ -117,7 +117,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void noDataSource() {
+    void missingDataSourceIsReported() {
         this.jdbc.run((context) -> {
             FailureAnalysis report = report(context);
             assertThat(report.getDescription())
@@ -128,7 +128,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void severalDataSources() {
+    void ambiguousDataSourceIsReported() {
         this.jdbc.withBean("orders", DataSource.class, Databases::inMemory)
             .withBean("users", DataSource.class, Databases::inMemory)
             .run((context) -> {
@@ -139,7 +139,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void springJdbcIsMissing() {
+    void missingSpringJdbcIsReported() {
         this.jdbc.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")).run((context) -> {
             FailureAnalysis report = report(context);
             assertThat(report.getDescription()).contains("Spring JDBC is not on the class path");
@@ -148,7 +148,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void theTablesAreMissing() {
+    void missingTablesAreReported() {
         this.runner.withPropertyValues(PREFIX + "initialize-schema=never").run((context) -> {
             FailureAnalysis report = report(context);
             assertThat(report.getDescription()).contains("no table PROCESSHUB_CHILD");
@@ -159,7 +159,7 @@ class DurabilityReportTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "never", "always" })
-    void theTablesAreThereAndTheUserMayNotReadThem(String initializing) {
+    void missingTablePrivilegesAreReported(String initializing) {
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
         DataSource owner = new DriverManagerDataSource(url + ";DB_CLOSE_DELAY=-1", "sa", "");
         new DurableTables(DurableTables.PREFIX).create(owner);
@@ -176,7 +176,7 @@ class DurabilityReportTest {
     }
 
     @Test
-    void aDatabaseThatIsNotThereIsWaitedFor(CapturedOutput output) {
+    void unreachableDatabaseIsLoggedAndDoesNotFailStartup(CapturedOutput output) {
         this.jdbc
             .withBean(DataSource.class,
                     () -> new DriverManagerDataSource("jdbc:h2:tcp://127.0.0.1:1/" + UUID.randomUUID()))
@@ -195,7 +195,7 @@ class DurabilityReportTest {
             checkpoint-delay=1500ms | checkpoint-delay | PT1.5S (expected: whole seconds, at most 1 hour)
             time-limit=9s      | time-limit     | PT9S (expected: more than 0, at most 6 s)
             """)
-    void aValueThatCannotBeIsNamed(String setting, String property, String reason) {
+    void invalidValueIsReportedWithItsProperty(String setting, String property, String reason) {
         this.runner.withPropertyValues(PREFIX + setting)
             .run((context) -> assertThat(context.getStartupFailure()).hasStackTraceContaining(PREFIX + property)
                 .hasStackTraceContaining(reason));

@@ -24,14 +24,14 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Children whose members all end, and that go on from what they had kept. */
+/** Tests that children resume from their checkpoints after all members have been down. */
 class DurableCheckpointsTest {
 
     private static final int CHILDREN = LongRun.size(10, 40);
 
-    private final String house = UUID.randomUUID().toString();
+    private final String scope = UUID.randomUUID().toString();
 
-    private final String url = "jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1";
+    private final String url = "jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1";
 
     private final JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
 
@@ -40,7 +40,7 @@ class DurableCheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "0s", "1s" })
-    void childrenGoOnFromTheirLastCheckpointInTheDatabaseAfterTheEndOfAllMembers(String delay) {
+    void childrenResumeFromStoredCheckpointAfterAllMembersAreKilled(String delay) {
         ProcessHubTemplate hub = startAll(2, "processhub.durability.checkpoint-delay=" + delay);
         hub.startAll(tenants()).join().orThrow();
         await().atMost(Applications.LONG).until(() -> inDatabase().size() == CHILDREN);
@@ -48,7 +48,7 @@ class DurableCheckpointsTest {
         Map<String, Integer> kept = inDatabase();
         assertThat(kept)
             .allSatisfy((key, count) -> assertThat(count).isBetween(1, Tenant.KEPT.getOrDefault(named(key), 0) + 1));
-        Tenant.FOUND.keySet().removeIf((name) -> name.startsWith(this.house));
+        Tenant.FOUND.keySet().removeIf((name) -> name.startsWith(this.scope));
         startAll(2, "processhub.durability.checkpoint-delay=" + delay);
         await().atMost(Applications.LONG).untilAsserted(() -> {
             Map<String, Integer> found = new HashMap<>();
@@ -61,7 +61,7 @@ class DurableCheckpointsTest {
     }
 
     @Test
-    void anOrderlyEndWritesWhatWaitsAndAStopForgets() {
+    void shutdownFlushesPendingCheckpointsAndStopDeletesThem() {
         ProcessHubTemplate hub = startAll(1, "processhub.durability.checkpoint-delay=1h");
         hub.startAll(tenants()).join().orThrow();
         await().atMost(Applications.LONG)
@@ -76,7 +76,7 @@ class DurableCheckpointsTest {
     }
 
     private String named(String key) {
-        return this.house + "/" + key;
+        return this.scope + "/" + key;
     }
 
     private Map<String, Integer> inDatabase() {
@@ -89,7 +89,7 @@ class DurableCheckpointsTest {
 
     private List<ChildSpec> tenants() {
         return IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("t-" + i, Tenant.class, new Lodger.Args(this.house)))
+            .mapToObj((i) -> ChildSpec.of("t-" + i, Tenant.class, new Lodger.Args(this.scope)))
             .toList();
     }
 

@@ -36,7 +36,9 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whole applications whose members all end at the same moment, and start again. */
+/**
+ * Tests applications whose members are all killed at the same time and then restarted.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class DurableChildrenTest {
 
@@ -44,10 +46,10 @@ class DurableChildrenTest {
 
     private static final int CHILDREN = 100;
 
-    /** Entries of the registry map. */
+    /** The number of entries in the registry map. */
     private static final int BUCKETS = 128;
 
-    private final String house = UUID.randomUUID().toString();
+    private final String scope = UUID.randomUUID().toString();
 
     @AutoClose
     private final Applications applications = new Applications();
@@ -55,7 +57,7 @@ class DurableChildrenTest {
     @ParameterizedTest
     @ValueSource(strings = { "divergence", "majority-quorum" })
     void childrenOutliveAllMembersInH2(String strategy) {
-        outlive("jdbc:h2:mem:" + this.house + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
+        outlive("jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
     }
 
     @Test
@@ -71,41 +73,41 @@ class DurableChildrenTest {
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
                 "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
         ProcessHubTemplate hub = startAll(properties);
-        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 2);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.scope) == 2);
         hub.startAll(children(CHILDREN)).join().orThrow();
         assertThat(hub.stopAll(List.of("c-0", "c-1", "static-1")).join().orThrow().ids()).hasSize(3);
-        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == CHILDREN - 1);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.scope) == CHILDREN - 1);
         hub.update(child("c-2").tag("changed")).join().orThrow();
         Map<ChildKey, Long> epochs = epochs(hub);
         killAll();
 
         ProcessHubTemplate again = startAll(properties);
         await().atMost(Duration.ofSeconds(120))
-            .untilAsserted(() -> assertThat(Lodger.running(this.house)).isEqualTo(CHILDREN - 1));
+            .untilAsserted(() -> assertThat(Lodger.running(this.scope)).isEqualTo(CHILDREN - 1));
         assertThat(Lodger.twice()).isEmpty();
         assertThat(again.withTag("changed")).hasSize(1);
         await().atMost(Applications.LONG)
             .untilAsserted(() -> assertThat(epochs(again)).containsOnlyKeys(epochs.keySet()));
         assertThat(epochs(again)).allSatisfy((key, epoch) -> assertThat(epoch).isGreaterThan(epochs.get(key)));
-        assertThat(Stream.of("c-0", "c-1", "static-1")).noneMatch((key) -> Lodger.isRunning(this.house, key));
+        assertThat(Stream.of("c-0", "c-1", "static-1")).noneMatch((key) -> Lodger.isRunning(this.scope, key));
         assertThat(again.start(child("c-1")).join().orThrow().ids()).hasSize(1);
         assertThat(again.start(child("static-1")).join().orThrow().ids()).hasSize(1);
     }
 
     @Test
-    void withoutAStoreOnlyChildrenOfTheConfigurationStartAgain() {
+    void onlyConfiguredChildrenRestartWithoutStore() {
         ProcessHubTemplate hub = startAll();
         hub.startAll(children(CHILDREN)).join().orThrow();
         killAll();
         ProcessHubTemplate again = startAll();
-        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 2);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.scope) == 2);
         await().atMost(Applications.LONG)
             .untilAsserted(() -> assertThat(again.children()).extracting((row) -> row.key().value())
                 .containsExactlyInAnyOrder("static-0", "static-1"));
     }
 
     @Test
-    void whileTheDatabaseIsDownStartsAndStopsAreRefusedAndChildrenRunOn(@TempDir Path directory, CapturedOutput output)
+    void databaseOutageRejectsStartsAndStopsButChildrenKeepRunning(@TempDir Path directory, CapturedOutput output)
             throws SQLException {
         Server server = server(directory, 0);
         int port = server.getPort();
@@ -114,7 +116,7 @@ class DurableChildrenTest {
                         "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always"));
         ProcessHubTemplate hub = member.getBean(ProcessHubTemplate.class);
         hub.startAll(children(10)).join().orThrow();
-        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 12);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.scope) == 12);
         awaitAllIsRead(member.getBean("processHubHazelcastInstance", HazelcastInstance.class));
         server.stop();
         List<ChildError> errors = new ArrayList<>(hub.start(child("new")).join().errors());
@@ -124,13 +126,13 @@ class DurableChildrenTest {
             assertThat(error.message()).contains("The processhub.durability database operation failed: ",
                     "nothing was changed, try again later");
         });
-        assertThat(Lodger.running(this.house)).isEqualTo(12);
+        assertThat(Lodger.running(this.scope)).isEqualTo(12);
         assertThat(hub.find("new")).isEmpty();
         assertThat(hub.find("c-1")).isPresent();
         Server again = server(directory, port);
         await().atMost(Applications.LONG).until(() -> hub.start(child("new")).join().errors().isEmpty());
         await().atMost(Applications.LONG).until(() -> hub.stop("c-1").join().errors().isEmpty());
-        await().atMost(Applications.LONG).until(() -> Lodger.isRunning(this.house, "new"));
+        await().atMost(Applications.LONG).until(() -> Lodger.isRunning(this.scope, "new"));
         this.applications.close();
         again.stop();
         assertThat(output).contains("1 of 1 registry commands were rejected: The processhub.durability database")
@@ -138,8 +140,8 @@ class DurableChildrenTest {
     }
 
     /**
-     * Waits until no transaction is on its way, which the end of the database would cut
-     * off.
+     * Wait until the registry is fully loaded, so that stopping the database does not
+     * abort a transaction in flight.
      */
     private static void awaitAllIsRead(HazelcastInstance member) {
         await().atMost(Applications.LONG)
@@ -167,7 +169,7 @@ class DurableChildrenTest {
     }
 
     private ChildSpec child(String key) {
-        return ChildSpec.of(key, Lodger.class, new Lodger.Args(this.house));
+        return ChildSpec.of(key, Lodger.class, new Lodger.Args(this.scope));
     }
 
     private ProcessHubTemplate startAll(String... properties) {
@@ -178,14 +180,14 @@ class DurableChildrenTest {
         List<String> all = new ArrayList<>(List.of(properties));
         for (int i = 0; i < 2; i++) {
             String child = "processhub.children[" + i + "].";
-            all.addAll(List.of(child + "id=static-" + i, child + "type=lodger", child + "args.house=" + this.house));
+            all.addAll(List.of(child + "id=static-" + i, child + "type=tracked", child + "args.scope=" + this.scope));
         }
         return all.toArray(String[]::new);
     }
 
     private void killAll() {
         this.applications.killAll();
-        await().atMost(Applications.LONG).until(() -> Lodger.running(this.house) == 0);
+        await().atMost(Applications.LONG).until(() -> Lodger.running(this.scope) == 0);
     }
 
     @PlainApplication

@@ -14,14 +14,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ExpectedFailoverTest {
 
     @Test
-    void withoutQuorumNobodyWaitsForALease() {
+    void failoverWithoutQuorumDoesNotDependOnLease() {
         assertThat(ExpectedFailover.of(TestSettings.of(new Divergence(), Duration.ofMinutes(1), false), heartbeat())
             .text()).isEqualTo("failover takes about 0.5 s if a member is killed, 6 s if it is disconnected");
     }
 
     @ParameterizedTest(name = "lease {0}, trust {1} → {2}")
     @CsvSource({ "PT1S, false, 1.1 s", "PT1S, true, 0.5 s", "PT0.2S, false, 0.5 s", "PT2S, false, 2.1 s" })
-    void withQuorumTheLeaseOfAKilledMemberHasToEndUnlessConnectionsAreTrusted(Duration lease, boolean trust,
+    void failoverWithQuorumWaitsForLeaseUnlessRefusedConnectionsAreTrusted(Duration lease, boolean trust,
             String killed) {
         assertThat(ExpectedFailover.of(TestSettings.of(new MajorityQuorum(1, true), lease, trust), heartbeat()).text())
             .isEqualTo("failover takes about " + killed

@@ -33,7 +33,7 @@ import org.springframework.context.annotation.Scope;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-/** What people read when an application does not start. */
+/** Tests the failure reports of applications that cannot start. */
 @ExtendWith(OutputCaptureExtension.class)
 class FailureReportTest {
 
@@ -84,7 +84,7 @@ class FailureReportTest {
     }
 
     @Test
-    void aSecretAtAWrongPlaceIsNamedAndNotShown(CapturedOutput output) {
+    void misplacedSecretIsReportedWithoutItsValue(CapturedOutput output) {
         failWith("secret");
         assertThat(output)
             .contains("APPLICATION FAILED TO START", "processhub.secret: There is no setting 'secret' here",
@@ -98,7 +98,7 @@ class FailureReportTest {
             127.0.0.1:5701,10.0.0.1:x | '10.0.0.1:x' (expected: host:port
             127.0.0.1:5701,           | '' (expected: an address; check for an extra comma)
             """)
-    void anAddressOfNobodyIsNamed(String members, String reason, CapturedOutput output) {
+    void invalidMemberAddressIsReported(String members, String reason, CapturedOutput output) {
         fail("processhub.cluster.join.members=" + members);
         assertThat(output).contains("APPLICATION FAILED TO START", "processhub.cluster.join.members[", reason);
     }
@@ -115,7 +115,7 @@ class FailureReportTest {
     }
 
     @Test
-    void twoTypesOfOneNameAreBothNamed(CapturedOutput output) {
+    void duplicateTypeNameIsReportedWithBothClasses(CapturedOutput output) {
         fail(OtherTicker.class);
         assertThat(output).contains("APPLICATION FAILED TO START", "Two child types have the name 'ticker'",
                 Ticker.class.getName(), OtherTicker.class.getName(), "Give one of them another name");
@@ -123,20 +123,21 @@ class FailureReportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            io.processhub.internal.autoconfigure.FailureReportTest$Clerk       | Parameter 0 of constructor in
-            io.processhub.internal.autoconfigure.FailureReportTest$Scanning    | Parameter 0 of constructor in
-            io.processhub.internal.autoconfigure.FailureReportTest$FieldClerk  | Field desk in
-            io.processhub.internal.autoconfigure.FailureReportTest$ClerkMethod | Parameter 0 of method clerk in
-            io.processhub.internal.autoconfigure.FailureReportTest$Assistants  | Parameter 0 of constructor in
+            Clerk       | Parameter 0 of constructor in
+            Scanning    | Parameter 0 of constructor in
+            FieldClerk  | Field desk in
+            ClerkMethod | Parameter 0 of method clerk in
+            Assistants  | Parameter 0 of constructor in
             """)
-    void whatAChildTypeNeedsIsMissedAtTheStart(Class<?> type, String place, CapturedOutput output) {
-        fail(type);
+    void missingDependencyOfChildTypeFailsStartup(String nestedClass, String place, CapturedOutput output)
+            throws ClassNotFoundException {
+        fail(Class.forName(getClass().getName() + "$" + nestedClass));
         assertThat(output).contains("APPLICATION FAILED TO START", place,
                 "required a bean of type '" + Desk.class.getName() + "' that could not be found");
     }
 
     @Test
-    void aHazelcastInstanceThatLacksWhatAHubNeedsIsToldWhat(CapturedOutput output) {
+    void unsuitableHazelcastInstanceIsReportedWithMissingSettings(CapturedOutput output) {
         fail(OwnInstance.class);
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "The hub cannot use the application's Hazelcast instance:", "hazelcast.shutdownhook.enabled",
@@ -144,7 +145,7 @@ class FailureReportTest {
     }
 
     @Test
-    void timesThatDoNotFitTogetherAreNamedWithTheirValues(CapturedOutput output) {
+    void conflictingTimeoutsAreReportedWithTheirValues(CapturedOutput output) {
         fail("processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=3s");
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "The lease and failure detection settings conflict:" + System.lineSeparator() + "    - ",
@@ -154,26 +155,26 @@ class FailureReportTest {
 
     @ParameterizedTest
     @ValueSource(classes = { LacksMethod.class, LacksClass.class })
-    void anOlderHazelcastThanOursIsNamedWithThePropertyToSet(Class<?> source, CapturedOutput output) {
+    void outdatedHazelcastIsReportedWithVersionProperty(Class<?> source, CapturedOutput output) {
         fail(source);
         assertThat(output).contains("APPLICATION FAILED TO START", "Hazelcast 5.5 to 5.7",
                 "is on the class path, but it lacks", "<hazelcast.version>5.7.0</hazelcast.version>");
     }
 
     @Test
-    void aMissingClassOfSomeoneElseIsLeftToBoot(CapturedOutput output) {
+    void unrelatedMissingClassIsLeftToBoot(CapturedOutput output) {
         fail(LacksOther.class);
         assertThat(output).doesNotContain("hazelcast.version");
     }
 
     @Test
-    void aFailureLeavesNoMemberBehind() {
+    void failedStartupShutsDownHazelcastMember() {
         fail(OwnInstance.class);
         assertThat(Hazelcast.getAllHazelcastInstances())
             .noneMatch((instance) -> instance.getConfig().getClusterName().equals(this.cluster.name()));
     }
 
-    /** Properties of a command line would come before those of the file. */
+    /** Start with only this file, because command-line properties would override it. */
     private static void failWith(String file) {
         run(List.of(Application.class), "spring.config.location=classpath:failures/" + file + ".yml");
     }
@@ -208,7 +209,7 @@ class FailureReportTest {
 
     }
 
-    /** Nobody makes one. */
+    /** A dependency for which no bean is defined. */
     interface Desk {
 
     }
@@ -246,7 +247,7 @@ class FailureReportTest {
 
     }
 
-    /** What is missing is needed by what the child needs. */
+    /** A child type whose missing dependency is transitive. */
     @Import({ Assistants.Assistant.class, Assistants.Boss.class })
     static class Assistants {
 

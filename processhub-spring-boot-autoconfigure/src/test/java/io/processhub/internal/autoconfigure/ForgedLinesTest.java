@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Users choose ids, tags and what children say when they fail. */
+/** Tests that user-supplied IDs, tags and exception messages cannot forge log lines. */
 @ExtendWith(OutputCaptureExtension.class)
 class ForgedLinesTest {
 
@@ -45,7 +45,7 @@ class ForgedLinesTest {
     }
 
     @Test
-    void noLineOfTheLogBeginsWithWhatAUserSays(CapturedOutput output) throws Exception {
+    void userInputCannotStartLogLine(CapturedOutput output) throws Exception {
         ProcessHubTemplate hub = this.applications.start(Application.class).getBean(ProcessHubTemplate.class);
         this.logging.setLogLevel("io.processhub", LogLevel.DEBUG);
         ChildSpec spec = ChildSpec.of("liar" + LIE, Liar.class).tag("tag" + LIE).metadata("name" + LIE, "value" + LIE);

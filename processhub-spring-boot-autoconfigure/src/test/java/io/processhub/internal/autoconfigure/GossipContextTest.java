@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whole applications that choose gossip by its name, on loopback. */
+/** Tests applications that select the gossip strategy by name. */
 class GossipContextTest {
 
     @AutoClose

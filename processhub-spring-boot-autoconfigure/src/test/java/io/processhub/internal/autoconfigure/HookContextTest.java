@@ -31,7 +31,7 @@ import org.springframework.core.annotation.Order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Hooks, events and customizers as beans of an application. */
+/** Tests hooks, event listeners and customizers that are defined as beans. */
 class HookContextTest {
 
     private final TestCluster cluster = new TestCluster();
@@ -42,7 +42,7 @@ class HookContextTest {
         .withUserConfiguration(Application.class);
 
     @Test
-    void hookBeansAndListenersHearWhatHappensToAChild() {
+    void hookBeansAndListenersReceiveChildEvents() {
         this.runner.run((context) -> {
             Application application = context.getBean(Application.class);
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
@@ -56,7 +56,8 @@ class HookContextTest {
             await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(application.byListener)
                     .containsExactlyInAnyOrderElementsOf(application.byHook));
-            // children tell of their start themselves, all else comes in one order
+            // ChildStarted is published by the child itself. All other events have a
+            // single order.
             assertThat(application.byListener).filteredOn((event) -> !event.equals("ChildStarted"))
                 .containsExactlyElementsOf(
                         application.byHook.stream().filter((event) -> !event.equals("ChildStarted")).toList());
@@ -65,7 +66,7 @@ class HookContextTest {
     }
 
     @Test
-    void customizersAlterASpecInTheirOrderBeforeEachStartAndTheRegistryKeepsTheOriginal() {
+    void customizersApplyInOrderAndRegistryKeepsOriginalSpec() {
         this.runner.run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             hub.start(ChildSpec.of("b", Greeter.class, "hello")).get(30, TimeUnit.SECONDS).orThrow();
@@ -77,7 +78,7 @@ class HookContextTest {
     }
 
     @Test
-    void twoHookBeansOfOneIdAreRefused() {
+    void duplicateHookIdIsRejected() {
         this.runner.withBean("other", Hook.class, () -> Hook.of("all", ProcessHubEvent.class, (event) -> {
         })).run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining("hook id: 'all'"));
     }
@@ -131,7 +132,8 @@ class HookContextTest {
         }
 
         /**
-         * Arguments come as JSON at first, then as the customizer before has made them.
+         * Return the arguments as text. The first customizer receives JSON, and later
+         * ones receive the previous customizer's result.
          */
         private static String text(ChildSpec spec) {
             return String.valueOf(spec.args()).replace("\"", "");

@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Whole applications with the starter, on loopback. */
+/** Tests complete applications that use the starter, on loopback. */
 @ExtendWith(OutputCaptureExtension.class)
 class HubContextTest {
 
@@ -78,7 +78,7 @@ class HubContextTest {
     }
 
     @Test
-    void whatIsWrongWithOneChildIsAnError() {
+    void invalidChildFailsWithoutAffectingRestOfBatch() {
         ProcessHubTemplate hub = application().getBean(ProcessHubTemplate.class);
         StartResult result = hub.startAll(List.of(ChildSpec.of("good", Ticker.class, ARGS),
                 ChildSpec.of("lost", "tikker", null), ChildSpec.of("odd", "ticker", new Object[0])))
@@ -90,7 +90,7 @@ class HubContextTest {
     }
 
     @Test
-    void childrenOfTheConfigurationAreStarted() {
+    void configuredChildrenAreStarted() {
         Stream<String> one = Stream.of("processhub.children[0].id=EUR/USD", "processhub.children[0].type=ticker",
                 "processhub.children[0].args.interval=250ms", "processhub.children[0].args.count=3",
                 "processhub.children[0].tags=fx,spot", "processhub.children[0].metadata.tenant=acme",
@@ -110,7 +110,7 @@ class HubContextTest {
     }
 
     @Test
-    void aSecondMemberWithTheSameChildrenIsFine(CapturedOutput output) {
+    void secondMemberWithSameConfiguredChildrenStartsNoDuplicates(CapturedOutput output) {
         String[] children = { "processhub.children[0].id=a", "processhub.children[0].type=ticker",
                 "processhub.children[0].args.interval=1h" };
         ProcessHubTemplate one = application(children).getBean(ProcessHubTemplate.class);
@@ -136,7 +136,7 @@ class HubContextTest {
     }
 
     @Test
-    void twoApplicationsFormOneHubAndTheLastRunsAll() {
+    void twoApplicationsFormOneHubAndSurvivorRunsAllChildren() {
         ConfigurableApplicationContext first = application();
         ProcessHubTemplate one = first.getBean(ProcessHubTemplate.class);
         ProcessHubTemplate other = application().getBean(ProcessHubTemplate.class);

@@ -35,7 +35,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What Hazelcast is told of where to look for members. */
+/** Tests the Hazelcast join configuration that {@link Joining} creates. */
 class JoiningTest {
 
     private static final String MEMBERS = "join.members=10.0.0.1:5701";
@@ -49,7 +49,7 @@ class JoiningTest {
             "m, , , false, tcp", "m, k, join.mode=single, true, nobody",
             "m, k, join.mode=discovery-client, true, directory", "m, , join.mode=kubernetes, true, kubernetes",
             ", k, join.mode=tcp, true, refused" })
-    void autoTakesTheFirstThatIsThere(@Nullable String members, @Nullable String kubernetes, @Nullable String mode,
+    void autoSelectsFirstAvailableJoinMode(@Nullable String members, @Nullable String kubernetes, @Nullable String mode,
             boolean listed, String expected) {
         this.beans.put("directory", new Directory(listed));
         List<String> settings = new ArrayList<>(List.of("bind-address=127.*.*.*"));
@@ -67,15 +67,15 @@ class JoiningTest {
 
     @ParameterizedTest
     @CsvSource({ "join.mode=single, 30", "join.mode=discovery-client, 120", "join.max-wait=7s, 7" })
-    void whereARegistryTellsOfThemTheOthersAreWaitedForUntilEurekaHasShownThem(String setting, long seconds) {
+    void defaultMaxWaitIsLongerWithServiceRegistry(String setting, long seconds) {
         this.beans.put("directory", new Directory(false));
         assertThat(joining(setting).longestWait()).hasSeconds(seconds);
     }
 
-    /** Hazelcast is not started: nobody is asked. */
+    /** Only creates the configuration, so no connection is attempted. */
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void whoLooksAwayFromTheUsualPortsSaysSo(CapturedOutput output) {
+    void nonDefaultPortRangeIsLogged(CapturedOutput output) {
         config("port=5710");
         assertThat(output).isEmpty();
         config("port=6701");
@@ -102,7 +102,7 @@ class JoiningTest {
     }
 
     @Test
-    void inKubernetesHazelcastLooksForPodsAndEveryMemberListensOnTheSamePort() {
+    void kubernetesModeDiscoversPodsAndUsesFixedPort() {
         Config config = config("bind-address=10.*.*.*", "port=5800", KUBERNETES,
                 "join.kubernetes.service-dns-timeout=9", "join.mode=kubernetes");
         JoinConfig join = config.getAdvancedNetworkConfig().getJoin();
@@ -114,14 +114,14 @@ class JoiningTest {
     }
 
     @Test
-    void thePortOfAServiceInKubernetesMayBeAnother() {
+    void kubernetesServicePortCanBeOverridden() {
         Config config = config("bind-address=10.*.*.*", "join.kubernetes.service-port=6000");
         assertThat(config.getAdvancedNetworkConfig().getJoin().getKubernetesConfig().getProperty("service-port"))
             .isEqualTo("6000");
     }
 
     @Test
-    void podsDoNotListenOnLoopback() {
+    void kubernetesModeRejectsLoopbackBindAddress() {
         assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
             .isThrownBy(() -> config("join.mode=kubernetes"))
             .satisfies((refusal) -> assertThat(refusal.getName()).isEqualTo("processhub.cluster.bind-address"))
@@ -129,7 +129,7 @@ class JoiningTest {
     }
 
     @Test
-    void inADirectoryAMemberTakesTheFirstFreePort() {
+    void discoveryModeUsesFirstFreePort() {
         this.beans.put("directory", new Directory(true));
         Config config = config("port=5800");
         assertThat(members(config).isPortAutoIncrement()).isTrue();
@@ -138,13 +138,13 @@ class JoiningTest {
     }
 
     @Test
-    void withoutASettingAMemberListensOnLoopback() {
+    void bindAddressDefaultsToLoopback() {
         this.beans.put("host", (HostAddress) () -> "192.0.2.1");
         assertThat(members(config()).getInterfaces().getInterfaces()).containsExactly("127.0.0.1");
     }
 
     @Test
-    void theAddressIsFoundIfItIsAskedFor() {
+    void firstNonLoopbackUsesHostAddressBean() {
         this.beans.put("host", (HostAddress) () -> "::1");
         assertThat(members(config("bind-address=first-non-loopback")).getInterfaces().getInterfaces())
             .containsExactly("::1");
@@ -164,7 +164,7 @@ class JoiningTest {
     }
 
     @Test
-    void theAddressMayBeAName() {
+    void bindAddressMayBeHostName() {
         assertThat(members(config("bind-address=localhost")).getInterfaces().getInterfaces())
             .containsExactly("127.0.0.1");
     }
@@ -190,7 +190,7 @@ class JoiningTest {
                 factory.getBeanProvider(HostAddress.class));
     }
 
-    /** A directory that knows this application, or does not. */
+    /** An empty directory that may claim to list this application. */
     private record Directory(boolean listsThisApplication) implements MemberDirectory {
 
         @Override

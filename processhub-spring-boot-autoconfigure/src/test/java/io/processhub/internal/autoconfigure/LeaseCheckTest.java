@@ -23,12 +23,12 @@ class LeaseCheckTest {
 
     @ParameterizedTest(name = "lease {0}, heartbeat every {1} s, timeout {2} s")
     @CsvSource({ "PT1S, 1, 5", "PT2.5S, 1, 5", "PT0.2S, 1, 3", "PT1M, 5, 120", "PT1S, 5, 60" })
-    void timesThatFitTogetherAreFine(Duration lease, int interval, int timeout) {
+    void compatibleTimeoutsAreAccepted(Duration lease, int interval, int timeout) {
         assertThat(conflicts(QUORUM, lease, interval, timeout)).isEmpty();
     }
 
     @Test
-    void aLeaseThatIsLongerThanHalfOfTheTimeoutIsNamedWithWhatWouldDo() {
+    void leaseLongerThanHalfOfHeartbeatTimeoutIsReportedWithFix() {
         assertThat(conflicts(QUORUM, Duration.ofMillis(2600), 1, 5)).containsExactly(
                 "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 2s600ms: a"
                         + " member could be removed while it still runs its children. Set"
@@ -37,7 +37,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    void anIntervalThatIsHalfOfTheTimeoutIsNamedWithWhatWouldDo() {
+    void heartbeatIntervalOfHalfTheTimeoutIsReportedWithFix() {
         assertThat(conflicts(QUORUM, Duration.ofSeconds(1), 2, 4)).containsExactly(
                 "processhub.cluster.heartbeat-timeout is 4s, not more than twice processhub.cluster.heartbeat-interval,"
                         + " 2s: a single late heartbeat would remove a member. Set"
@@ -46,7 +46,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    void aThresholdThatEndsBeforeAllLossesAreNoticedIsNamedWithWhatWouldDo() {
+    void tooShortThresholdTimeIsReportedWithFix() {
         assertThat(conflicts(new DynamicQuorum(60, Duration.ofSeconds(10)), Duration.ofSeconds(1), 1, 5))
             .singleElement()
             .asString()
@@ -57,7 +57,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    void anOutageOfFewLeasesIsNamedWithWhatWouldDo() {
+    void outageShorterThanFourLeasesIsReportedWithFix() {
         DatabaseArbiter strategy = new DatabaseArbiter(Duration.ofSeconds(10));
         assertThat(conflicts(strategy, Duration.ofSeconds(5), 1, 10)).singleElement()
             .asString()
@@ -68,7 +68,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    void allThatIsWrongIsSaidAtOnce() {
+    void allConflictsAreReportedTogether() {
         HazelcastHeartbeat heartbeat = TestSettings.heartbeat(5, 10);
         LeaseCheck check = LeaseCheck.ofApplications(
                 TestSettings.of(new DynamicQuorum(60, Duration.ofSeconds(10)), Duration.ofMinutes(1), false),
@@ -81,7 +81,7 @@ class LeaseCheckTest {
     }
 
     @Test
-    void withoutQuorumThereIsNoLeaseToFit() {
+    void leaseIsNotCheckedWithoutQuorum() {
         assertThat(conflicts(new Divergence(), Duration.ofMinutes(1), 4, 5)).isEmpty();
     }
 

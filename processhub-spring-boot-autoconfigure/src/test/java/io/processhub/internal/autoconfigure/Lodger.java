@@ -9,43 +9,42 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-/** A child that is seen by the test in whichever application of this JVM it runs. */
-@HubProcess("lodger")
+/** A child that records its running instances across all applications in this JVM. */
+@HubProcess("tracked")
 class Lodger implements ChildProcess<Lodger.Args> {
 
-    /** How many of a house run, and the most there have been at once. */
+    /** The number of running instances, by test scope and child ID. */
     private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
 
     private static final Set<String> TWICE = ConcurrentHashMap.newKeySet();
 
     /**
-     * Where it lives.
-     *
-     * @param house one for each test
+     * The child's arguments.
+     * @param scope a prefix that is unique to each test
      */
-    record Args(String house) {
+    record Args(String scope) {
     }
 
-    static int running(String house) {
+    static int running(String scope) {
         return (int) RUNNING.entrySet()
             .stream()
-            .filter((entry) -> entry.getKey().startsWith(house + "/") && entry.getValue().get() == 1)
+            .filter((entry) -> entry.getKey().startsWith(scope + "/") && entry.getValue().get() == 1)
             .count();
     }
 
-    static boolean isRunning(String house, String key) {
-        AtomicInteger count = RUNNING.get(house + "/" + key);
+    static boolean isRunning(String scope, String key) {
+        AtomicInteger count = RUNNING.get(scope + "/" + key);
         return count != null && count.get() > 0;
     }
 
-    /** Those that ever ran twice at the same moment. */
+    /** Return the children that have ever had two concurrent instances. */
     static Set<String> twice() {
         return TWICE;
     }
 
     @Override
     public void run(ChildContext<Args> child) throws InterruptedException {
-        String name = child.args().house() + "/" + child.key();
+        String name = child.args().scope() + "/" + child.key();
         AtomicInteger count = RUNNING.computeIfAbsent(name, (key) -> new AtomicInteger());
         if (count.incrementAndGet() > 1) {
             TWICE.add(name);

@@ -27,7 +27,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** One check recognizes a lost quorum, whichever exception reports it. */
+/**
+ * Tests that {@link NoQuorumException#isCauseOf} recognizes a lost quorum, whichever
+ * exception reports it.
+ */
 class LostQuorumTest {
 
     @Test

@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** What is too large for a message, on two members of this JVM. */
+/** Tests the message size limit on two members in this JVM. */
 class MessageSizeTest {
 
     private static final String LIMIT = " bytes (expected: at most 2048, which is processhub.max-message-size)";
@@ -46,7 +46,7 @@ class MessageSizeTest {
     }
 
     @Test
-    void aCallIsRefusedWhereverTheChildRunsAndTheNextOneIsAnswered() {
+    void oversizedCallIsRejectedOnEveryMemberAndNextCallSucceeds() {
         for (TestMember member : cluster.members()) {
             EchoApi echo = member.hub().client(EchoApi.class, "echo");
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.count(List.of(LARGE)))
@@ -57,7 +57,7 @@ class MessageSizeTest {
     }
 
     @Test
-    void textThatLeavesItsMemberIsRefusedToo() {
+    void oversizedStringIsRejectedInRemoteCall() {
         TestMember far = cluster.members()
             .stream()
             .filter((member) -> member != cluster.awaitRunning("echo"))
@@ -83,7 +83,7 @@ class MessageSizeTest {
     }
 
     @Test
-    void aStartIsRefusedWithTheSizeOfItsArguments() {
+    void oversizedArgumentsAreRejectedAtStart() {
         ProcessHubTemplate hub = cluster.hub();
         assertThat(hub.start(ChildSpec.of("large", Named.class, new Named.Args(LARGE))).join().errors())
             .extracting(ChildError::message)
@@ -99,7 +99,6 @@ class MessageSizeTest {
 
     }
 
-    /** What an echo can be called by. */
     interface EchoApi {
 
         int count(List<String> lines);
@@ -112,7 +111,7 @@ class MessageSizeTest {
 
     }
 
-    /** Answers as much as is wanted. */
+    /** Returns replies of the requested size. */
     @HubProcess("echo")
     static class Echo implements ChildProcess<Void>, EchoApi {
 
@@ -143,11 +142,9 @@ class MessageSizeTest {
 
     }
 
-    /** Has a name. */
     @HubProcess("named")
     static class Named implements ChildProcess<Named.Args> {
 
-        /** What it is given. */
         record Args(String name) {
         }
 

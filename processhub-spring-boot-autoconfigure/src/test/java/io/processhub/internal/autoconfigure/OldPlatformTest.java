@@ -20,7 +20,7 @@ class OldPlatformTest {
     @CsvSource({ "3.5.7, 25, needs Spring Boot 4.1 or later; this is Spring Boot 3.5.7.",
             "4.0.0-RC1, 25, needs Spring Boot 4.1 or later; this is Spring Boot 4.0.0-RC1.",
             "4.1.2, 21, needs Java 25 or later; this is Java 21." })
-    void whatIsTooOldIsNamed(String boot, int java, String sentence) {
+    void outdatedBootOrJavaIsReported(String boot, int java, String sentence) {
         assertThatExceptionOfType(OldPlatform.Refusal.class).isThrownBy(() -> OldPlatform.check(boot, java))
             .withMessage("ProcessHub " + sentence)
             .satisfies((refusal) -> assertThat(
@@ -29,15 +29,15 @@ class OldPlatformTest {
     }
 
     @Test
-    void whatIsNewerIsFine() {
+    void supportedAndNewerVersionsAreAccepted() {
         assertThatNoException().isThrownBy(() -> OldPlatform.check("4.1.0", 25));
         assertThatNoException().isThrownBy(() -> OldPlatform.check("5.0.0-M1", 26));
     }
 
-    /** As old as the JVMs on which Spring Boot 3 and 4 run. */
+    /** Spring Boot 3 and 4 run on Java 17, so the check must load there too. */
     @ParameterizedTest
     @ValueSource(strings = { "OldPlatform", "OldPlatform$Refusal", "OldPlatform$Analyzer" })
-    void anOldJvmCanReadIt(String name) throws IOException {
+    void checkIsCompiledForJava17(String name) throws IOException {
         try (InputStream bytes = Objects.requireNonNull(getClass().getResourceAsStream(name + ".class"))) {
             assertThat(new DataInputStream(bytes).readLong() & 0xffff).isEqualTo(61);
         }

@@ -46,8 +46,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * When a stop interrupts a child. Children get an hour to stop, so a test that waits for
- * a timeout by mistake fails.
+ * Tests when a stop interrupts a child. Children have a grace period of one hour, so a
+ * test that waits for it by mistake fails.
  */
 class OrderlyStopTest {
 
@@ -169,7 +169,8 @@ class OrderlyStopTest {
     }
 
     /**
-     * The hub has checked the child once it has interrupted one that was stopped later.
+     * Stop the child and wait until the hub has checked it, which is certain once the hub
+     * has interrupted an idle child that was stopped later.
      */
     private static void stopAndAwaitCheck(Script script, String id) {
         hub.stop(id);
@@ -310,7 +311,7 @@ class OrderlyStopTest {
 
     }
 
-    /** What the first incarnation of a child does. */
+    /** The behavior and outcome of a child's first incarnation. */
     private static final class Script {
 
         final CompletableFuture<ChildContext<Integer>> child = new CompletableFuture<>();

@@ -41,7 +41,7 @@ import org.springframework.core.env.Environment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Quorum strategies, leases and the heartbeat, as applications configure them. */
+/** Tests the configuration of quorum strategies, leases and heartbeats. */
 @ExtendWith(OutputCaptureExtension.class)
 class PartitionToleranceTest {
 
@@ -54,7 +54,7 @@ class PartitionToleranceTest {
         .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
 
     @Test
-    void unlessToldOtherwiseEverySideRunsOnAndNothingIsGuarded() {
+    void defaultIsDivergenceWithoutSplitBrainProtection() {
         this.runner.run((context) -> {
             assertThat(strategy(context)).isInstanceOf(Divergence.class);
             assertThat(context.getBean(HubSettings.class).lease()).isEqualTo(LeaseSettings.DEFAULT);
@@ -111,7 +111,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void leaseTrustAndHeartbeatAreHeard() {
+    void leaseTakeoverAndHeartbeatPropertiesAreBound() {
         this.runner
             .withPropertyValues("processhub.lease-duration=3s", "processhub.takeover.trust-connection-refused=true",
                     "processhub.cluster.heartbeat-interval=2s", "processhub.cluster.heartbeat-timeout=10s")
@@ -130,7 +130,7 @@ class PartitionToleranceTest {
             dynamic-quorum  | dynamic-quorum.threshold-time=1m          | not set (expected: 1 to 100 percent)
             majority-quorum | majority-quorum.initial-cluster-size=0    | 0 (expected: 1 or more)
             """)
-    void impossibleOptionsAreRefused(String strategy, String option, String reason) {
+    void invalidOptionsAreRejected(String strategy, String option, String reason) {
         with("strategy=" + strategy, option)
             .run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining(reason));
     }
@@ -142,7 +142,7 @@ class PartitionToleranceTest {
                     processhub.cluster.heartbeat-interval=3s         | processhub.cluster.heartbeat-timeout is 5s, not more than
                     processhub.partition-tolerance.dynamic-quorum.threshold-time=10s | threshold-time is 10s, and processhub
                     """)
-    void timesThatDoNotFitTogetherAreRefusedBeforeAMemberStarts(String property, String reason) {
+    void conflictingTimeoutsFailStartup(String property, String reason) {
         with("strategy=dynamic-quorum", "dynamic-quorum.quorum-size=60").withPropertyValues(property)
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
@@ -151,20 +151,20 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void aConfigurationOfTheApplicationIsGuardedToo() {
+    void applicationConfigGetsSplitBrainProtection() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2").withUserConfiguration(OwnConfig.class)
             .run((context) -> assertThat(guardOf(config(context))).isSameAs(context.getBean(MapQuorum.class)));
     }
 
     @Test
-    void soIsAFileOfTheApplication() {
+    void applicationConfigFileGetsSplitBrainProtection() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2")
             .withPropertyValues("spring.hazelcast.config=classpath:own-hazelcast.xml")
             .run((context) -> assertThat(guardOf(config(context))).isSameAs(context.getBean(MapQuorum.class)));
     }
 
     @Test
-    void theHeartbeatOfAConfigurationOfTheApplicationIsCheckedByItsOwnNames() {
+    void heartbeatConflictInApplicationConfigNamesHazelcastProperty() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2").withUserConfiguration(OwnConfig.class)
             .withPropertyValues("processhub.lease-duration=31s")
             .run((context) -> assertThat(context).getFailure()
@@ -173,7 +173,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void anInstanceOfTheApplicationWithoutProtectionIsWarnedOfOnceAndUsed(CapturedOutput output) {
+    void unprotectedApplicationInstanceIsUsedWithOneWarning(CapturedOutput output) {
         with("strategy=majority-quorum").withUserConfiguration(OwnInstance.class).run((context) -> {
             assertThat(context).hasNotFailed();
             assertThat(output.getOut().split("has no split-brain protection for the map '" + MAP, -1)).hasSize(2);
@@ -181,7 +181,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void anInstanceOfTheApplicationMayBeGivenTheProtectionOfTheHub(CapturedOutput output) {
+    void applicationInstanceCanUseProtectionOfHub(CapturedOutput output) {
         with("strategy=majority-quorum").withUserConfiguration(OwnProtectedInstance.class).run((context) -> {
             assertThat(guardOf(config(context))).isSameAs(context.getBean(QuorumGuard.class));
             assertThat(output).doesNotContain("split-brain protection");
@@ -189,7 +189,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void withoutQuorumItNeedsNone(CapturedOutput output) {
+    void noProtectionWarningWithoutQuorum(CapturedOutput output) {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
             assertThat(context).hasNotFailed();
             assertThat(output).doesNotContain("split-brain protection");
@@ -197,7 +197,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void theHeartbeatOfAnInstanceOfTheApplicationIsCheckedByItsOwnNames() {
+    void heartbeatConflictInApplicationInstanceNamesHazelcastProperty() {
         with("strategy=majority-quorum").withUserConfiguration(OwnInstance.class)
             .withPropertyValues("processhub.lease-duration=3s")
             .run((context) -> assertThat(context).getFailure()
@@ -207,7 +207,7 @@ class PartitionToleranceTest {
     }
 
     @Test
-    void aChildThatIsStartedWithTheMemberRuns(CapturedOutput output) {
+    void configuredChildStartsWithoutSplitBrainProtectionException(CapturedOutput output) {
         with("strategy=majority-quorum").withUserConfiguration(Ticker.class)
             .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=ticker",
                     "processhub.children[0].args.interval=1h")
@@ -220,7 +220,7 @@ class PartitionToleranceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
-    void childrenOfTheConfigurationWaitForAQuorumAndAreStartedThen(boolean startupConfirm, CapturedOutput output) {
+    void configuredChildrenWaitForQuorum(boolean startupConfirm, CapturedOutput output) {
         String[] cluster = new TestCluster().properties();
         ApplicationContextRunner member = with("strategy=static-quorum", "static-quorum.quorum-size=2",
                 "static-quorum.startup-confirm=" + startupConfirm)

@@ -61,7 +61,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void settingsAreHeard() {
+    void propertiesAreBound() {
         this.runner
             .withPropertyValues("processhub.hub-id=feeds", "processhub.migration.cold-swap.max-concurrent-moves=7",
                     "processhub.synchronization.pubsub.sync-interval=3s", "processhub.restart.mode=transient",
@@ -94,7 +94,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void theLoadBalancerHearsItsOptions() {
+    void loadBalancerOptionsAreBound() {
         this.runner
             .withPropertyValues("processhub.distribution.strategy=load-balancer",
                     "processhub.distribution.load-balancer.push-interval=2s",
@@ -112,7 +112,7 @@ class ProcessHubAutoConfigurationTest {
             load-balancer | load-balancer.max-history-size | 0 | 0 (expected: 1 to 10,000)
             load-balancer | load-balancer.weight-decay-factor | 2 | 2.0 (expected: more than 0, at most 1)
             """)
-    void anOptionThatMakesNoSenseIsNamed(String id, String option, String value, String reason) {
+    void invalidDistributionOptionIsReported(String id, String option, String value, String reason) {
         this.runner
             .withPropertyValues("processhub.distribution.strategy=" + id,
                     "processhub.distribution." + option + "=" + value)
@@ -122,7 +122,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void gossipIsChosenByItsNameAndHearsItsSettings() {
+    void gossipIsSelectedByNameAndItsOptionsAreBound() {
         this.runner.withPropertyValues("processhub.synchronization.strategy=gossip")
             .run((context) -> assertThat(context.getBean(HubSettings.class).synchronization())
                 .isEqualTo(new Gossip(3, false, Duration.ofMillis(100), Duration.ofSeconds(15))));
@@ -140,7 +140,7 @@ class ProcessHubAutoConfigurationTest {
             interval      | 0s  | PT0S (expected: more than 0, at most 365 days)
             sync-interval | -1s | PT-1S (expected: more than 0, at most 365 days)
             """)
-    void impossibleValuesOfGossipAreRefused(String name, String value, String reason) {
+    void invalidGossipValuesAreRejected(String name, String value, String reason) {
         String property = "processhub.synchronization.gossip." + name;
         this.runner.withPropertyValues("processhub.synchronization.strategy=gossip", property + "=" + value)
             .run((context) -> {
@@ -150,7 +150,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void theApplicationsExecutorIsLeftToIt() {
+    void applicationTaskExecutorIsStillAutoConfigured() {
         this.runner.withConfiguration(AutoConfigurations.of(TaskExecutionAutoConfiguration.class))
             .withPropertyValues("spring.threads.virtual.enabled=true")
             .run((context) -> assertThat(
@@ -168,7 +168,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void disabledItLeavesNothing() {
+    void noBeansAreCreatedWhenDisabled() {
         this.runner.withPropertyValues("processhub.enabled=false")
             .run((context) -> assertThat(context).doesNotHaveBean(ProcessHubTemplate.class)
                 .doesNotHaveBean(HazelcastInstance.class)
@@ -192,13 +192,13 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void nobodyElseIsGivenItsHazelcastMember() {
+    void hazelcastMemberOfHubIsNotAutowired() {
         this.runner.withBean(WantsHazelcast.class)
             .run((context) -> assertThat(context.getBean(WantsHazelcast.class).hazelcast).isNull());
     }
 
     @Test
-    void theApplicationsOwnTemplateIsLeftAlone() {
+    void customTemplateReplacesDefault() {
         this.runner.withUserConfiguration(OwnTemplate.class)
             .run((context) -> assertThat(context.getBean(ProcessHubTemplate.class)).isInstanceOf(Logging.class));
     }
@@ -212,7 +212,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void aBeanIsNotAStrategyUnlessItIsOneOfThatKind() {
+    void strategyBeanOfWrongKindIsRejected() {
         this.runner.withUserConfiguration(OwnStrategy.class)
             .withPropertyValues("processhub.migration.strategy=youngest")
             .run((context) -> assertThat(context).getFailure()
@@ -236,7 +236,7 @@ class ProcessHubAutoConfigurationTest {
                     partition-tolerance | static      | expected: divergence, static-quorum
                     partition-tolerance | majority-qorum | did you mean 'majority-quorum'?
                     """)
-    void unknownStrategiesAreRefused(String kind, String id, String reason) {
+    void unknownStrategiesAreRejected(String kind, String id, String reason) {
         this.runner.withUserConfiguration(OwnStrategy.class)
             .withPropertyValues("processhub." + kind + ".strategy=" + id)
             .run((context) -> assertThat(context).getFailure()
@@ -278,7 +278,7 @@ class ProcessHubAutoConfigurationTest {
                     cluster.bind-address                | 192.0.2.1  | 192.0.2.1 (expected: an address of this machine)
                     cluster.bind-address                | 127.0.0.1:5701 | 127.0.0.1:5701 (expected: an address of this machine)
                     """)
-    void impossibleValuesAreRefused(String name, String value, String reason) {
+    void invalidValuesAreRejected(String name, String value, String reason) {
         this.runner.withPropertyValues("processhub." + name + "=" + value)
             .run((context) -> assertThat(context).getFailure()
                 .hasStackTraceContaining("processhub." + name)
@@ -287,7 +287,7 @@ class ProcessHubAutoConfigurationTest {
     }
 
     @Test
-    void aListOfAddressesMustNotBeEmpty() {
+    void tcpModeRequiresMemberAddresses() {
         this.runner.withPropertyValues("processhub.cluster.join.mode=tcp")
             .run((context) -> assertThat(refusal(context.getStartupFailure()).getName())
                 .isEqualTo("processhub.cluster.join.members"));

@@ -7,7 +7,7 @@ import io.processhub.MigrationStrategy;
 
 import org.springframework.stereotype.Component;
 
-/** Children follow members that join between two and five o'clock only. */
+/** Moves children to new members only between 02:00 and 05:00. */
 @Component("quiet-hours")
 class QuietHours implements MigrationStrategy {
 
@@ -23,7 +23,7 @@ class QuietHours implements MigrationStrategy {
         return (hour >= 2 && hour < 5) ? 100 - moving : 0;
     }
 
-    /** A member that leaves cannot wait. */
+    /** The children of a leaving member must move immediately. */
     @Override
     public int admitLeaving(int moving, int waiting) {
         return waiting;

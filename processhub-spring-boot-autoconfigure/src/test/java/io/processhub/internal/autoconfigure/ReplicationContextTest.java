@@ -29,7 +29,7 @@ class ReplicationContextTest {
     }
 
     @Test
-    void factorModelAndSignalAreHeard() {
+    void factorModelAndSignalAreBound() {
         this.runner
             .withPropertyValues("processhub.redundancy.replication.factor=cluster-size",
                     "processhub.redundancy.replication.model=active-passive",

@@ -20,8 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * DevTools starts an application anew in the same JVM, by another class loader for the
- * application's own classes.
+ * Simulates DevTools, which restarts an application in the same JVM with a new class
+ * loader for the application's classes.
  */
 class RestartedApplicationTest {
 
@@ -53,7 +53,7 @@ class RestartedApplicationTest {
     }
 
     @Test
-    void itsChildrenGoOnWithTheNewClassesAlsoBesideAMemberWithTheOldOnes() throws ClassNotFoundException {
+    void childrenUseReloadedClassesEvenNextToMemberWithOldClasses() throws ClassNotFoundException {
         ClassLoader old = null;
         for (int i = 0; i < 3; i++) {
             ClassLoader loader = new RestartLoader();
@@ -70,7 +70,9 @@ class RestartedApplicationTest {
         }
     }
 
-    /** Loads the application's own classes itself, and all others as usual. */
+    /**
+     * Defines the application's classes itself and delegates all others to its parent.
+     */
     private static final class RestartLoader extends ClassLoader {
 
         RestartLoader() {

@@ -22,8 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Two versions of an application in JVMs of their own: the second takes the place of the
- * first, one member at a time, and then the other way round.
+ * Replaces one version of an application with another, one member JVM at a time, and then
+ * rolls back.
  */
 @Tag("long")
 class RollingDeploymentTest {
@@ -75,7 +75,9 @@ class RollingDeploymentTest {
         await().atMost(Applications.LONG).until(() -> this.witness.isUp(member));
     }
 
-    /** The next one starts while the last one leaves. */
+    /**
+     * Replace both members. Each old member is terminated after its replacement is up.
+     */
     private void replaceAll(Path logs, List<String> version) throws Exception {
         for (int i = 0; i < 2; i++) {
             awaitUp(start(logs, version));
@@ -95,7 +97,7 @@ class RollingDeploymentTest {
         });
     }
 
-    /** How many children have moved how often. */
+    /** Return the number of children by how often they moved. */
     private Map<Integer, Long> moves() {
         Map<Integer, Long> moves = this.witness.takeMoves()
             .entrySet()
@@ -107,7 +109,7 @@ class RollingDeploymentTest {
     }
 
     @Test
-    void childrenFollowTheNewVersionAndTheOldOneAgain(@TempDir Path logs) throws Exception {
+    void childrenMoveOnceDuringUpgradeAndOnceDuringRollback(@TempDir Path logs) throws Exception {
         try {
             awaitUp(start(logs, FIRST));
             awaitUp(start(logs, FIRST, "test.children=" + CHILDREN));

@@ -14,11 +14,11 @@ import org.springframework.mock.env.MockEnvironment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Several hubs survive ahead-of-time processing. */
+/** Tests the ahead-of-time processing of an application with several hubs. */
 class SeveralHubsAotTest {
 
     @Test
-    void theRegistrarIsCalledByWhatIsGenerated() throws Exception {
+    void generatedCodeCallsRegistrar() throws Exception {
         MockEnvironment environment = new MockEnvironment();
         for (String property : SeveralHubsTogether.HUBS) {
             environment.setProperty(property.substring(0, property.indexOf('=')),

@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Whole applications with several hubs, on loopback. */
+/** Tests complete applications with several hubs, on loopback. */
 class SeveralHubsContextTest {
 
     private static final int CHILDREN = 60;
@@ -60,7 +60,7 @@ class SeveralHubsContextTest {
     }
 
     @Test
-    void eachHubHasBeansOfItsOwnByItsNameOnOneHazelcastMember() {
+    void hubsHaveOwnNamedBeansAndShareOneHazelcastMember() {
         ConfigurableApplicationContext application = start();
         SeveralHubsTogether.Users users = application.getBean(SeveralHubsTogether.Users.class);
         assertThat(users.all).containsOnlyKeys("prices", "games")
@@ -83,7 +83,7 @@ class SeveralHubsContextTest {
     }
 
     @Test
-    void whatAHubDoesNotNameComesFromTheSettingsOfAll() {
+    void hubInheritsTopLevelProperties() {
         ConfigurableApplicationContext application = start("processhub.distribution.strategy=guided",
                 "processhub.restart.mode=transient", "processhub.restart.within=1m",
                 "processhub.hubs.games.restart.within=2m", "processhub.hub-id=ignored",
@@ -109,7 +109,7 @@ class SeveralHubsContextTest {
     }
 
     @Test
-    void hooksAndListenersHearOfTheirHubs() {
+    void hooksAndListenersReceiveEventsOfTheirHubs() {
         ConfigurableApplicationContext application = start();
         SeveralHubsTogether.Ears ears = application.getBean(SeveralHubsTogether.Ears.class);
         assertThat(application.getBean(SeveralHubsTogether.Users.class).hooksOfGames.hooks()).hasSize(1);
@@ -123,14 +123,14 @@ class SeveralHubsContextTest {
     }
 
     @Test
-    void theHubThatIsPrimaryIsInjectedWhereNoneIsNamed() {
+    void primaryHubIsInjectedWithoutQualifier() {
         ConfigurableApplicationContext application = start("processhub.primary=games");
         assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(hub(application, "games"));
         assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
     }
 
     @Test
-    void aHubOnTwoOfThreeMembersNeedsNobodyElse() {
+    void hubOnTwoOfThreeMembersIsIndependentOfThirdMember() {
         String[] quorum = { "processhub.hubs.games.partition-tolerance.strategy=majority-quorum" };
         ConfigurableApplicationContext without = this.applications.start(OnlyPrices.class,
                 Stream.concat(Stream.of(SeveralHubsTogether.HUBS), Stream.of("processhub.hubs.games.enabled=false"))
@@ -140,7 +140,7 @@ class SeveralHubsContextTest {
         List<ProcessHubTemplate> games = with.stream().map((application) -> hub(application, "games")).toList();
         eventually(() -> assertThat(games).allSatisfy((hub) -> assertThat(hub.members()).hasSize(2)));
         eventually(() -> assertThat(hub(without, "prices").members()).hasSize(3));
-        // the first one alone has one, too, until the second one votes
+        // The first member holds a quorum on its own until the second becomes a voter.
         eventually(() -> assertThat(games).allMatch((hub) -> hub.quorum().held() && hub.quorum().required() == 2));
         games.getFirst().startAll(specs(SEATS)).orTimeout(60, TimeUnit.SECONDS).join().orThrow();
         hub(without, "prices").startAll(specs(null)).orTimeout(60, TimeUnit.SECONDS).join().orThrow();

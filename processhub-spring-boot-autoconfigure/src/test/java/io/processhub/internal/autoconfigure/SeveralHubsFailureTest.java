@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
-/** What people read when an application with several hubs does not start. */
+/** Tests the failure reports of applications with several hubs. */
 @ExtendWith(OutputCaptureExtension.class)
 class SeveralHubsFailureTest {
 
@@ -41,7 +41,7 @@ class SeveralHubsFailureTest {
     }
 
     @Test
-    void soAreTheHooks(CapturedOutput output) {
+    void hookRegistryInjectedWithoutQualifierIsExplained(CapturedOutput output) {
         fail(List.of(WantsHooks.class), TWO_HUBS);
         assertThat(output).contains("needs a HookRegistry, but this application has one for each of its hubs");
     }
@@ -65,7 +65,7 @@ class SeveralHubsFailureTest {
                     processhub.hubs.games.partition-tolerance.strategy | static-quorum | not set (expected: 1 or more) | 'processhub.hubs.games.partition-tolerance.static-quorum.quorum-size'
                     processhub.hubs.games.children[0].type | tikker | not set (expected: 1 to 512 characters) | 'processhub.hubs.games.children[0].id'
                     """)
-    void whatIsWrongWithOneHubIsNamed(String property, String value, String reason, String more,
+    void invalidHubPropertyIsReported(String property, String value, String reason, String more,
             CapturedOutput output) {
         List<String> properties = new ArrayList<>(List.of(TWO_HUBS));
         properties.removeIf((line) -> line.startsWith(property + "="));
@@ -75,7 +75,7 @@ class SeveralHubsFailureTest {
     }
 
     @Test
-    void aChildTypeOfAnUnknownHubIsNamedWithTheHubsThereAre(CapturedOutput output) {
+    void childTypeOfUnknownHubIsReportedWithKnownHubs(CapturedOutput output) {
         fail(List.of(OfGamse.class), TWO_HUBS);
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "Child type 'lost', " + OfGamse.class.getName() + ", belongs to hub 'gamse', which does not exist",
@@ -83,19 +83,19 @@ class SeveralHubsFailureTest {
     }
 
     @Test
-    void soIsOneWhereThereIsOneHub(CapturedOutput output) {
+    void childTypeOfUnknownHubIsReportedWithSingleHub(CapturedOutput output) {
         fail(List.of(OfGamse.class));
         assertThat(output).contains("belongs to hub 'gamse', which does not exist (expected: one of [default])");
     }
 
     @Test
-    void withoutAnyHubEnabledTheReportSaysSo(CapturedOutput output) {
+    void startupFailsWhenNoHubIsEnabled(CapturedOutput output) {
         fail(List.of(), "processhub.hubs.prices.enabled=false");
         assertThat(output).contains("APPLICATION FAILED TO START", "No hub is enabled");
     }
 
     @Test
-    void timesThatDoNotFitTogetherAreNamedWithTheirHub(CapturedOutput output) {
+    void conflictingTimeoutsAreReportedWithTheirHub(CapturedOutput output) {
         fail(List.of(), "processhub.hubs.prices.restart.mode=transient",
                 "processhub.hubs.games.partition-tolerance.strategy=majority-quorum",
                 "processhub.hubs.games.lease-duration=3s");

@@ -22,7 +22,10 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Each of several hubs has maps of its own, kept and protected as its settings say. */
+/**
+ * Tests that each hub has its own maps, with its own durability and split-brain
+ * protection.
+ */
 class SeveralHubsMapsTest {
 
     private static final SeveralHubsTogether.Room.Args SEATS = new SeveralHubsTogether.Room.Args(4);
@@ -44,7 +47,7 @@ class SeveralHubsMapsTest {
     }
 
     @Test
-    void childrenOfTheHubThatIsDurableOutliveAllMembers() {
+    void onlyChildrenOfDurableHubSurviveLossOfAllMembers() {
         String[] properties = { "test.database=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
                 "processhub.durability.store=jdbc", "processhub.hubs.games.durability.store=none",
                 "processhub.durability.cluster-settle=1s" };
@@ -59,7 +62,7 @@ class SeveralHubsMapsTest {
     }
 
     @Test
-    void aConfigurationOfTheApplicationIsCompletedForEachHub() {
+    void applicationConfigIsCompletedForEachHub() {
         ConfigurableApplicationContext application = start(WithConfig.class,
                 "processhub.hubs.games.partition-tolerance.strategy=majority-quorum");
         HazelcastInstance hazelcast = application.getBean(HazelcastInstance.class);

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
-/** An application with the hubs prices and games. */
+/** An application with two hubs, {@code prices} and {@code games}. */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @Import({ SeveralHubsTogether.Feed.class, SeveralHubsTogether.Room.class, SeveralHubsTogether.Users.class,
@@ -33,7 +33,7 @@ class SeveralHubsTogether {
             "processhub.hubs.games.redundancy.strategy=replication",
             "processhub.hubs.games.redundancy.replication.model=active-passive" };
 
-    /** Whoever is injected with what belongs to a hub. */
+    /** Holds the injected beans of each hub. */
     static final class Users {
 
         final ProcessHubTemplate prices;
@@ -54,7 +54,7 @@ class SeveralHubsTogether {
 
     }
 
-    /** What hooks and listeners hear of children that start. */
+    /** Records the start events that hooks and listeners receive. */
     static class Ears {
 
         final ConcurrentLinkedQueue<String> everywhere = new ConcurrentLinkedQueue<>();
@@ -87,7 +87,7 @@ class SeveralHubsTogether {
 
     }
 
-    /** Of the hub prices only. */
+    /** A child type of the {@code prices} hub only. */
     @HubProcess(value = "session", hub = "prices")
     static class Feed implements ChildProcess<Void> {
 
@@ -98,7 +98,7 @@ class SeveralHubsTogether {
 
     }
 
-    /** Of the hub games only, by the same name. */
+    /** A child type of the {@code games} hub only, with the same name as {@link Feed}. */
     @HubProcess(value = "session", hub = "games")
     static class Room implements ChildProcess<Room.Args> {
 

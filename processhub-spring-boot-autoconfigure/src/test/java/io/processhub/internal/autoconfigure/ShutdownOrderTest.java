@@ -61,7 +61,10 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The last checkpoints reach the database, however the application defines its beans. */
+/**
+ * Tests that the last checkpoints reach the database, however the application defines its
+ * beans.
+ */
 class ShutdownOrderTest {
 
     private static final int CHILDREN = LongRun.size(10, 200);

@@ -52,7 +52,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
-/** SIGTERM to a JVM with SQL statements, a web request and a call in progress. */
+/**
+ * Sends SIGTERM to a JVM that has SQL statements, a web request and a call in progress.
+ */
 class SigtermTest {
 
     private static final int WRITERS = 4;

@@ -9,7 +9,7 @@ import io.processhub.synchronization.Gossip;
 
 import org.springframework.stereotype.Component;
 
-/** Up to twenty members are told of every change at once; more tell it each other. */
+/** Broadcasts changes directly to up to twenty members, and gossips beyond that. */
 @Component("spread-by-size")
 class SpreadBySize implements SynchronizationStrategy {
 

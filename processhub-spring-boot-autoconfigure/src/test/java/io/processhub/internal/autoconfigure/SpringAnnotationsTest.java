@@ -49,10 +49,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Spring's annotations on the class of a child. */
+/** Tests Spring's annotations on child classes. */
 class SpringAnnotationsTest {
 
-    /** What each instance has seen, by the id of its child. */
+    /** The invocations that each instance has recorded, by child ID. */
     private static final Map<String, List<String>> seen = new ConcurrentHashMap<>();
 
     private static final List<String> built = new CopyOnWriteArrayList<>();
@@ -251,7 +251,7 @@ class SpringAnnotationsTest {
 
         @Override
         public void run(ChildContext<Void> child) throws InterruptedException {
-            // Leave a premature tick the time to show.
+            // Give a premature tick time to occur.
             boolean premature = this.tick.await(50, TimeUnit.MILLISECONDS);
             note(premature ? "ticked before run" : "run");
             super.run(child);

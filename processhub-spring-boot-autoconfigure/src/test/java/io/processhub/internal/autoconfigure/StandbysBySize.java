@@ -5,7 +5,7 @@ import io.processhub.Role;
 
 import org.springframework.stereotype.Component;
 
-/** From three members on each child has a warm standby, from seven on it has two. */
+/** Gives each child one standby with three or more members, two with seven or more. */
 @Component("standbys-by-size")
 class StandbysBySize implements RedundancyStrategy {
 

@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Whole applications whose children have state. */
+/** Tests complete applications with stateful children. */
 class StateContextTest {
 
     @AutoClose
@@ -55,7 +55,7 @@ class StateContextTest {
     }
 
     @Test
-    void recordsWithTimesGoFromOneMemberToTheOtherWhenItsHubStops() {
+    void stateWithTimeValuesIsHandedOverAtShutdown() {
         String[] hot = { "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true" };
         ConfigurableApplicationContext first = this.applications.start(Application.class, hot);
         ProcessHubTemplate one = first.getBean(ProcessHubTemplate.class);
@@ -74,7 +74,7 @@ class StateContextTest {
         Page page = journal.write("first", Instant.EPOCH);
         OwnSerializer own = application.getBean(OwnSerializer.class);
         await().atMost(Applications.LONG).until(() -> own.written.get() == 1);
-        assertThat(own.read).as("the first one is read again at once").hasValue(1);
+        assertThat(own.read).as("the first checkpoint is verified by deserializing it").hasValue(1);
         journal.fail();
         await().atMost(Applications.LONG).until(() -> own.read.get() == 2);
         assertThat(journal.pages()).containsExactly(page);
@@ -134,7 +134,7 @@ class StateContextTest {
             max-message-size                      | 0B  | 0B (expected: 1B to 1GB)
             migration.hot-swap.handover-data-wait | 0s  | PT0S (expected: more than 0)
             """)
-    void impossibleValuesAreRefused(String name, String value, String reason) {
+    void invalidValuesAreRejected(String name, String value, String reason) {
         this.runner.withPropertyValues("processhub." + name + "=" + value).run((context) -> {
             Throwable failure = context.getStartupFailure();
             while (failure != null && !(failure instanceof InvalidConfigurationPropertyValueException)) {
@@ -185,15 +185,12 @@ class StateContextTest {
 
     }
 
-    /** What was written, and when. */
     record Page(String text, Instant time) {
     }
 
-    /** State of a journal. */
     record State(List<Page> pages, Map<String, Duration> remarks) {
     }
 
-    /** What a journal can be called by. */
     interface JournalApi {
 
         Page write(String text, Instant time);
@@ -204,7 +201,7 @@ class StateContextTest {
 
     }
 
-    /** Keeps each page as a checkpoint. */
+    /** Saves a checkpoint after each page. */
     @HubProcess("journal")
     static class Journal implements ChildProcess<Void>, Handover<State>, JournalApi {
 

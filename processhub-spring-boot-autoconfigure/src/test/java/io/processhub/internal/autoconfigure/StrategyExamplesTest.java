@@ -31,7 +31,7 @@ import org.springframework.context.annotation.Import;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The examples of the documentation, one strategy of each kind, in an application. */
+/** Runs the documentation's example strategies, one of each kind, in an application. */
 class StrategyExamplesTest {
 
     private static final int CHILDREN = 60;
@@ -42,7 +42,7 @@ class StrategyExamplesTest {
     private final Applications applications = new Applications();
 
     @BeforeEach
-    void itIsThreeInTheMorning() {
+    void setClockToQuietHours() {
         now = Instant.parse("2026-01-01T03:00:00Z");
     }
 
@@ -53,7 +53,7 @@ class StrategyExamplesTest {
     }
 
     @Test
-    void theFiveOfThemWorkTogether() throws Exception {
+    void allFiveStrategiesWorkTogether() throws Exception {
         List<ProcessHubTemplate> hubs = this.applications.startAll(3, Application.class,
                 "processhub.distribution.strategy=tenants-together", "processhub.redundancy.strategy=standbys-by-size",
                 "processhub.migration.strategy=quiet-hours", "processhub.synchronization.strategy=spread-by-size",
@@ -80,7 +80,7 @@ class StrategyExamplesTest {
     }
 
     @Test
-    void byDayNothingMovesToANewcomerAndByNightItDoes() throws Exception {
+    void childrenMoveToNewMemberOnlyDuringQuietHours() throws Exception {
         now = Instant.parse("2026-01-01T12:00:00Z");
         String quietHours = "processhub.migration.strategy=quiet-hours";
         ProcessHubTemplate first = this.applications.startAll(1, Application.class, quietHours).getFirst();

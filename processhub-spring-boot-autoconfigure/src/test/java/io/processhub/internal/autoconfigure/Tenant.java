@@ -9,14 +9,17 @@ import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 
-/** A child that counts, keeps what it has counted, and lets the test see both. */
+/**
+ * A child that checkpoints a counter and exposes the saved and restored values to the
+ * test.
+ */
 @HubProcess("tenant")
 class Tenant implements ChildProcess<Lodger.Args>, Handover<Integer> {
 
-    /** The last number that each has kept. */
+    /** The last count that each child has checkpointed. */
     static final Map<String, Integer> KEPT = new ConcurrentHashMap<>();
 
-    /** The number with which each has first begun anew. */
+    /** The first count that each child has restored. */
     static final Map<String, Integer> FOUND = new ConcurrentHashMap<>();
 
     private int count;
@@ -36,7 +39,7 @@ class Tenant implements ChildProcess<Lodger.Args>, Handover<Integer> {
 
     @Override
     public void run(ChildContext<Lodger.Args> child) throws InterruptedException {
-        String name = child.args().house() + "/" + child.key();
+        String name = child.args().scope() + "/" + child.key();
         if (this.found > 0) {
             FOUND.putIfAbsent(name, this.found);
         }

@@ -35,8 +35,8 @@ class TenantsTogether implements DistributionStrategy {
     }
 
     /**
-     * The same on every member, and another one for each tenant: a join moves few
-     * tenants.
+     * Return a hash that every member computes identically. It differs per tenant, so a
+     * join moves few tenants.
      */
     private static UUID lot(String tenant, Member member) {
         return UUID.nameUUIDFromBytes((tenant + '@' + member.name()).getBytes(StandardCharsets.UTF_8));

@@ -10,7 +10,9 @@ import java.util.UUID;
 
 import io.processhub.test.FreePorts;
 
-/** Settings of a cluster that nobody else joins: it has a name and ports of its own. */
+/**
+ * The settings of an isolated cluster, which has a unique name and its own port range.
+ */
 public final class TestCluster {
 
     private static final int PORTS = 10;
@@ -27,7 +29,7 @@ public final class TestCluster {
         return this.name;
     }
 
-    /** Properties of an application in this cluster, and others. */
+    /** Return the properties of a member of this cluster, followed by the given ones. */
     public String[] properties(String... more) {
         List<String> properties = new ArrayList<>(
                 List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",

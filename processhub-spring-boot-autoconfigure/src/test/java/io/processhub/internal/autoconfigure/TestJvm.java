@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Another JVM, with the classes of the tests. */
+/** Starts separate JVMs with the test class path. */
 public final class TestJvm {
 
     private TestJvm() {
     }
 
     /**
-     * Runs a class.
-     * @param options of the JVM
-     * @param classPath what comes before the classes of the tests
-     * @param log what it prints
+     * Run a main class in a new JVM.
+     * @param options the JVM options
+     * @param classPath entries to put before the test class path
+     * @param log the file that receives the JVM's output
      */
     public static Process start(Class<?> main, List<String> options, List<Path> classPath, Path log,
             List<String> arguments) throws IOException {
@@ -33,7 +33,7 @@ public final class TestJvm {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms256m",
                         "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
                         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                        // members that differ in this do not meet
+                        // Members with different partition counts cannot join each other.
                         "-Dhazelcast.partition.count=" + Integer.getInteger("hazelcast.partition.count", 271)));
         if (System.getProperty("processhub.long") != null) {
             command.add("-Dprocesshub.long=" + System.getProperty("processhub.long"));

@@ -12,7 +12,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
 
-/** Settings of hubs that are not started. */
+/** Creates hub settings for tests that do not start a hub. */
 final class TestSettings {
 
     private TestSettings() {

@@ -17,13 +17,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** JVMs that only refresh their context, started beside a live member. */
+/** Tests JVMs that only refresh their context while a live member is running. */
 class TrainingRunTest {
 
     private static final List<String> TRAINING = List.of("-Dspring.context.exit=onRefresh");
 
     @Test
-    void theyDoNotJoinTheCluster(@TempDir Path directory) throws Exception {
+    void trainingRunsDoNotJoinCluster(@TempDir Path directory) throws Exception {
         try (MemberJvms members = new MemberJvms(directory);
                 ConfigurableApplicationContext live = Applications
                     .run(new SpringApplicationBuilder(DeployedApplication.class), members.properties("live"))) {

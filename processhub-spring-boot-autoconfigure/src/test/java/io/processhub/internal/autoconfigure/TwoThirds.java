@@ -8,8 +8,8 @@ import io.processhub.PartitionToleranceStrategy;
 import org.springframework.stereotype.Component;
 
 /**
- * More than two thirds of the members must be together, counting those that were lost
- * within the last five minutes.
+ * Requires more than two thirds of the members to be connected. Members that were lost
+ * within the last five minutes still count toward the total.
  */
 @Component("two-thirds")
 class TwoThirds implements PartitionToleranceStrategy {

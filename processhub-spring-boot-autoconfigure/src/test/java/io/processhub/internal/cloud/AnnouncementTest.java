@@ -22,12 +22,12 @@ import org.springframework.context.ApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What registries are told of the member. */
+/** Tests that the member's address is published to service registries. */
 @ExtendWith(OutputCaptureExtension.class)
 class AnnouncementTest {
 
     @Test
-    void aRegistrationTellsWhereTheMemberListens() {
+    void registrationContainsMemberAddress() {
         CloudContexts.withCloud()
             .withBean(Registration.class, () -> new TestRegistration("feeds"))
             .run((context) -> assertThat(metadata(context)).containsEntry("processhub.hazelcast.host", "127.0.0.1")
@@ -36,7 +36,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void whatTheApplicationTellsItselfStays() {
+    void existingMetadataIsNotOverwritten() {
         Map<String, String> behindNat = new HashMap<>(Map.of("processhub.hazelcast.host", "203.0.113.9"));
         CloudContexts.withCloud()
             .withBean(Registration.class, () -> new TestRegistration("feeds", behindNat))
@@ -45,7 +45,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void aRegistrationThatIsNoBeanIsToldRightBeforeItIsRegistered() {
+    void registrationThatIsNotBeanIsUpdatedBeforeItIsRegistered() {
         CloudContexts.withCloud().run((context) -> {
             Registration late = new TestRegistration("feeds");
             context.publishEvent(new InstancePreRegisteredEvent(this, late));
@@ -54,7 +54,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void consulIsToldWithoutDotsWhichItRefuses() {
+    void consulMetadataKeysUseDashes() {
         CloudContexts.withCloud()
             .withBean(Registration.class, () -> new TestConsulRegistration("feeds"))
             .run((context) -> {
@@ -66,7 +66,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void eurekasCopyOfTheMetadataIsToldToo() {
+    void eurekaCopyOfMetadataIsUpdated() {
         CloudContexts.withCloud().withBean(ApplicationInfoManager.class, () -> eureka(Map.of())).run((context) -> {
             InstanceInfo instance = context.getBean(ApplicationInfoManager.class).getInfo();
             assertThat(instance.getMetadata()).containsEntry("processhub.hazelcast.host", "127.0.0.1")
@@ -76,7 +76,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void whatTheApplicationTellsEurekaItselfStays() {
+    void existingEurekaMetadataIsNotOverwritten() {
         CloudContexts.withCloud()
             .withBean(ApplicationInfoManager.class, () -> eureka(Map.of("processhub.hazelcast.host", "203.0.113.9")))
             .run((context) -> assertThat(context.getBean(ApplicationInfoManager.class).getInfo().getMetadata())
@@ -85,7 +85,7 @@ class AnnouncementTest {
     }
 
     @Test
-    void eurekaIsNotMissed() {
+    void eurekaIsOptional() {
         CloudContexts.withCloud()
             .withClassLoader(new FilteredClassLoader("com.netflix"))
             .run((context) -> assertThat(context).hasNotFailed()

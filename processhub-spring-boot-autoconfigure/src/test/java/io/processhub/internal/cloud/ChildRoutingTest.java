@@ -37,7 +37,10 @@ import org.springframework.util.LinkedMultiValueMap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which instance requests reach that name a child: the first one is this member. */
+/**
+ * Tests which service instance receives a request for a child. The first instance is this
+ * member.
+ */
 class ChildRoutingTest {
 
     private static final int MEMBER = 8080;
@@ -52,13 +55,13 @@ class ChildRoutingTest {
     }
 
     @Test
-    void aRequestWithoutAChildReachesEveryone() {
+    void requestWithoutChildIsBalancedAcrossAllInstances() {
         running("127.0.0.1", (context) -> assertThat(reached(context, "feeds", null)).containsOnlyKeys(MEMBER, OTHER));
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "unknown", " ", "stopped" })
-    void aRequestForAChildThatNobodyRunsReachesEveryone(String child) {
+    void requestForChildThatIsNotRunningIsBalancedAcrossAllInstances(String child) {
         running("127.0.0.1", (context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             hub.start(sleeper("stopped")).join().orThrow();
@@ -68,7 +71,7 @@ class ChildRoutingTest {
     }
 
     @Test
-    void aRequestForAChildWhoseMemberTheRegistryDoesNotKnowReachesEveryone() {
+    void requestForChildOnUnregisteredMemberIsBalancedAcrossAllInstances() {
         runner().withPropertyValues(CloudContexts.instance("feeds", 0, "127.0.0.1:8080", "1"))
             .withPropertyValues(CloudContexts.instance("feeds", 1, "127.0.0.1:8081", "2"))
             .run((context) -> {
@@ -86,20 +89,20 @@ class ChildRoutingTest {
     }
 
     @Test
-    void theSupplierOfTheApplicationIsRoutedAround() {
+    void customSupplierIsWrapped() {
         runner().withUserConfiguration(OwnSupplier.class)
             .run((context) -> assertThat(supplier(context, "feeds")).isInstanceOfSatisfying(ChildRoutingSupplier.class,
                     (outer) -> assertThat(outer.getDelegate()).isInstanceOf(Nobody.class)));
     }
 
     @Test
-    void aSupplierThatRoutesByChildAlreadyStays() {
+    void supplierThatAlreadyRoutesByChildIsNotWrapped() {
         runner().withUserConfiguration(OwnRouting.class)
             .run((context) -> assertThat(supplier(context, "feeds")).isInstanceOf(Outer.class));
     }
 
     @Test
-    void routingIsSwitchedOff() {
+    void routingCanBeDisabled() {
         runner().withPropertyValues("processhub.routing.enabled=false").run((context) -> {
             assertThat(context).doesNotHaveBean("processHubChildRouting");
             assertThat(supplier(context, "feeds")).isNotInstanceOf(ChildRoutingSupplier.class);
@@ -107,7 +110,7 @@ class ChildRoutingTest {
     }
 
     @Test
-    void theApplicationMayRouteInItsOwnWay() {
+    void customRoutingBeanReplacesDefault() {
         runner()
             .withBean("processHubChildRouting", LoadBalancerClientSpecification.class,
                     () -> new LoadBalancerClientSpecification("default.own", new Class<?>[0]))
@@ -116,7 +119,7 @@ class ChildRoutingTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "org.springframework.cloud.loadbalancer", "org.springframework.cloud" })
-    void withoutALoadBalancerThereIsNothingToRoute(String missing) {
+    void routingIsNotConfiguredWithoutLoadBalancer(String missing) {
         CloudContexts.withoutCloud()
             .withClassLoader(new FilteredClassLoader(missing))
             .run((context) -> assertThat(context).hasNotFailed()
@@ -128,7 +131,7 @@ class ChildRoutingTest {
         return CloudContexts.withCloud();
     }
 
-    /** With a child that runs here, and a second instance that does not. */
+    /** Run the test with a child on this member and a second registered instance. */
     private static void running(String host, ContextConsumer<ApplicationContext> test) {
         ApplicationContextRunner two = runner();
         for (String service : List.of("feeds", "others")) {
@@ -147,7 +150,7 @@ class ChildRoutingTest {
         return ChildSpec.of(id, CloudContexts.Sleeper.class, new CloudContexts.Sleeper.Args());
     }
 
-    /** How many of 100 requests each instance got, by its port. */
+    /** Route 100 requests and return how many each instance received, by port. */
     private static Map<Integer, Long> reached(ApplicationContext context, String service, @Nullable String child) {
         LoadBalancerClient client = context.getBean(LoadBalancerClient.class);
         HttpHeaders headers = new HttpHeaders();
@@ -167,7 +170,7 @@ class ChildRoutingTest {
             .getInstance(service, ServiceInstanceListSupplier.class));
     }
 
-    /** Knows no instance. */
+    /** Supplies no instances. */
     private static final class Nobody implements ServiceInstanceListSupplier {
 
         @Override
@@ -182,7 +185,7 @@ class ChildRoutingTest {
 
     }
 
-    /** Put around others by the application. */
+    /** An application's own wrapper around another supplier. */
     private static final class Outer extends DelegatingServiceInstanceListSupplier {
 
         Outer(ServiceInstanceListSupplier delegate) {
@@ -204,7 +207,10 @@ class ChildRoutingTest {
             return new LoadBalancerClientSpecification("feeds", new Class<?>[] { OfTheService.class });
         }
 
-        /** Not scanned: Spring Cloud makes it for the service. */
+        /**
+         * Instantiated by Spring Cloud in the service's child context, not by component
+         * scanning.
+         */
         static class OfTheService {
 
             @Bean

@@ -19,12 +19,17 @@ import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.BlockingLoadBalancerClientAutoConfiguration;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
 
-/** Applications that are a member alone, with Spring Cloud on the class path. */
+/**
+ * Creates context runners for single-member applications with or without Spring Cloud.
+ */
 final class CloudContexts {
 
     static final String SERVICE = "feeds";
 
-    /** What Spring Cloud adds: a registry of properties, and a load balancer. */
+    /**
+     * The auto-configurations of the property-based discovery client and the load
+     * balancer.
+     */
     private static final Class<?>[] CLOUD = { CommonsClientAutoConfiguration.class,
             CompositeDiscoveryClientAutoConfiguration.class, SimpleDiscoveryClientAutoConfiguration.class,
             UtilAutoConfiguration.class, LoadBalancerAutoConfiguration.class,
@@ -46,7 +51,9 @@ final class CloudContexts {
         return withoutCloud().withConfiguration(AutoConfigurations.of(CLOUD));
     }
 
-    /** Properties of an instance that the simple discovery client then knows. */
+    /**
+     * Return the properties that register an instance with the simple discovery client.
+     */
     static String[] instance(String service, int index, String address, String hazelcastPort) {
         String prefix = "spring.cloud.discovery.client.simple.instances." + service + "[" + index + "].";
         return new String[] { prefix + "uri=http://" + address,

@@ -31,7 +31,7 @@ class DiscoveredMembersTest {
     private final DiscoveredMembers members = new DiscoveredMembers(this.registry, "feeds", () -> false);
 
     @Test
-    void theHostIsThatOfTheInstanceUnlessItTellsAnother() {
+    void hostDefaultsToInstanceHostUnlessSetInMetadata() {
         this.registry.add(Map.of("processhub.hazelcast.port", "5701"));
         this.registry.add(Map.of("processhub.hazelcast.port", "5702", "processhub.hazelcast.host", "10.0.0.7"));
         assertThat(this.members.members()).containsExactly(InetSocketAddress.createUnresolved("localhost", 5701),
@@ -46,7 +46,7 @@ class DiscoveredMembersTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "", "http", "-1", "65536" })
-    void aPortThatIsNoneIsNoMember(String port, CapturedOutput output) {
+    void instanceWithInvalidPortIsIgnored(String port, CapturedOutput output) {
         this.registry.add(Map.of("processhub.hazelcast.port", port));
         assertThat(this.members.members()).isEmpty();
         assertThat(output).contains("Service 'feeds' has instances, but none has the metadata entry"
@@ -54,7 +54,7 @@ class DiscoveredMembersTest {
     }
 
     @Test
-    void aRegistryThatDoesNotAnswerLeavesWhatWasKnownAndIsReportedOnce() {
+    void registryFailureKeepsLastKnownMembersAndIsLoggedOnce() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(DiscoveredMembers.class);
         log.start();
@@ -72,13 +72,13 @@ class DiscoveredMembersTest {
     }
 
     @Test
-    void anEmptyServiceIsNothingToReport(CapturedOutput output) {
+    void serviceWithoutInstancesIsNotLogged(CapturedOutput output) {
         assertThat(this.members.members()).isEmpty();
         assertThat(this.members.listsThisApplication()).isFalse();
         assertThat(output).doesNotContainIgnoringCase("service 'feeds'");
     }
 
-    /** A client whose registry the test fills and stops. */
+    /** A discovery client to which the test adds instances and which it can make fail. */
     private static final class Registry implements DiscoveryClient {
 
         private final List<ServiceInstance> instances = new ArrayList<>();

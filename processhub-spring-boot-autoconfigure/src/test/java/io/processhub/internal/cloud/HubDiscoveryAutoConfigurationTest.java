@@ -19,9 +19,7 @@ import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Which members are looked for where, with what on the class path and in the settings.
- */
+/** Tests for {@link HubDiscoveryAutoConfiguration}. */
 class HubDiscoveryAutoConfigurationTest {
 
     private static final String MODE = "processhub.cluster.join.mode=";
@@ -49,21 +47,21 @@ class HubDiscoveryAutoConfigurationTest {
     }
 
     @Test
-    void aRegistryThatKnowsNothingOfThisApplicationIsNoUse() {
+    void applicationIsNotListedWhenRegistryHasOnlyOtherServices() {
         CloudContexts.withCloud()
             .withPropertyValues(CloudContexts.instance("others", 0, "127.0.0.1:8080", "5703"))
             .run((context) -> assertThat(context.getBean(MemberDirectory.class).listsThisApplication()).isFalse());
     }
 
     @Test
-    void anApplicationThatRegistersItselfWillBeKnown() {
+    void applicationWithRegistrationCountsAsListed() {
         CloudContexts.withCloud()
             .withBean(Registration.class, () -> new TestRegistration("feeds"))
             .run((context) -> assertThat(context.getBean(MemberDirectory.class).listsThisApplication()).isTrue());
     }
 
     @Test
-    void withoutSpringCloudMembersOfThisMachineAreFound() {
+    void hubStartsWithoutSpringCloud() {
         CloudContexts.withoutCloud()
             .withPropertyValues(MODE + "auto")
             .withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
@@ -77,7 +75,7 @@ class HubDiscoveryAutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "spring.cloud.discovery.enabled=false", "spring.cloud.discovery.blocking.enabled=false" })
-    void aRegistryThatIsSwitchedOffIsNotAsked(String property) {
+    void disabledDiscoveryClientIsNotUsed(String property) {
         CloudContexts.withCloud()
             .withPropertyValues(property, MODE + "auto")
             .run((context) -> assertThat(context).hasNotFailed()
@@ -98,7 +96,7 @@ class HubDiscoveryAutoConfigurationTest {
     }
 
     @Test
-    void anotherDirectoryTakesThePlaceOfOurs() {
+    void customDirectoryReplacesDefault() {
         CloudContexts.withCloud()
             .withBean("own", MemberDirectory.class, OwnDirectory::new)
             .run((context) -> assertThat(context).hasSingleBean(MemberDirectory.class)
@@ -124,7 +122,7 @@ class HubDiscoveryAutoConfigurationTest {
     }
 
     @Test
-    void anotherAddressTakesThePlaceOfOurs() {
+    void customHostAddressReplacesDefault() {
         CloudContexts.withCloud()
             .withBean("own", HostAddress.class, () -> () -> "10.0.0.7")
             .run((context) -> assertThat(context.getBean(HostAddress.class).find()).isEqualTo("10.0.0.7"));
@@ -133,7 +131,7 @@ class HubDiscoveryAutoConfigurationTest {
     @ParameterizedTest
     @CsvSource({ MODE + "discovery-client, processhub.cluster.join.mode, DiscoveryClient",
             "processhub.cluster.bind-address=first-non-loopback, processhub.cluster.bind-address, InetUtils" })
-    void whatNeedsSpringCloudSaysSoWithoutIt(String setting, String property, String missing) {
+    void propertyThatRequiresSpringCloudIsReportedWhenItIsMissing(String setting, String property, String missing) {
         CloudContexts.withoutCloud()
             .withPropertyValues(setting)
             .withClassLoader(new FilteredClassLoader("org.springframework.cloud"))
@@ -148,7 +146,6 @@ class HubDiscoveryAutoConfigurationTest {
         return InetSocketAddress.createUnresolved(host, port);
     }
 
-    /** One that the application brings. */
     private static final class OwnDirectory implements MemberDirectory {
 
         @Override

@@ -6,9 +6,7 @@ import java.util.Map;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 
-/**
- * What a registry client makes for its application, with metadata that may be changed.
- */
+/** A service registration whose metadata is mutable by default. */
 class TestRegistration extends DefaultServiceInstance implements Registration {
 
     TestRegistration(String service) {

@@ -8,7 +8,7 @@ import io.processhub.ChildProcess
 import io.processhub.Handover
 import io.processhub.MessageReceiver
 
-/** Values of Kotlin's own kinds. Each is a field with its type, as in `ValueSamples`. */
+/** Samples of Kotlin-specific types. As in `ValueSamples`, each is a field with a declared type. */
 object KotlinValues {
 
     @JvmField val DATA_CLASS = Mail("a@b", isOpen = true, note = null)
@@ -51,7 +51,7 @@ object KotlinValues {
 
     }
 
-    /** A child as Kotlin's users write it. */
+    /** A child written in idiomatic Kotlin. */
     class Draughtsman : ChildProcess<Mail>, Handover<List<Shape>>, MessageReceiver<List<Shape>>, Drawings {
 
         private var drawn = listOf<Shape>()

@@ -15,7 +15,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Whoever writes arguments into the configuration is told what is wrong with them. */
+/** Tests for {@link ArgsBinder}. */
 class ArgsBinderTest {
 
     sealed interface Shape {
@@ -40,7 +40,7 @@ class ArgsBinderTest {
                     args.named.a.sice  | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
                     args.shape.radius  | Shape is an interface, which Spring Boot cannot bind (expected: a record, or starting the child programmatically)
                     """)
-    void whatIsWrongIsNamed(String property, String reason) {
+    void invalidArgumentIsReported(String property, String reason) {
         ArgsBinder binder = new ArgsBinder(new Binder(new MapConfigurationPropertySource(Map.of(property, "1"))));
         assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
             .isThrownBy(() -> binder.bind("args", ResolvableType.forClass(Args.class)))

@@ -12,8 +12,8 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What the annotation processor and the additional metadata make together, as editors
- * read it.
+ * Tests the configuration metadata that IDEs read, merged from the annotation processor's
+ * output and the additional metadata.
  */
 class ConfigurationMetadataTest {
 

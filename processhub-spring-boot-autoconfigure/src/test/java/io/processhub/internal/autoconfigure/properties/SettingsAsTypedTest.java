@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-/** What people type into files of settings: it is taken as it was meant, or refused. */
+/** Tests that values in configuration files are either bound as intended or rejected. */
 @ExtendWith(OutputCaptureExtension.class)
 class SettingsAsTypedTest {
 
@@ -76,19 +76,19 @@ class SettingsAsTypedTest {
             cluster: {hub-id: feeds}          | processhub.hub-id
             hubs: {prices: {within: 5m}}      | processhub.hubs.prices.restart.within
             """)
-    void aSettingAtAWrongPlaceIsToldWhereItBelongs(String line, String place) throws IOException {
+    void misplacedPropertyIsReportedWithCorrectName(String line, String place) throws IOException {
         assertThat(refusalOfYaml(line)).contains("There is no setting", place);
     }
 
     @Test
-    void whatHazelcastReadsForKubernetesIsTaken() throws IOException {
+    void hazelcastKubernetesPropertiesAreAccepted() throws IOException {
         yaml("cluster: {join: {kubernetes: {enabled: true, use-public-ip: true, service-dns: feeds}}}");
         assertThat(bind().cluster().join().kubernetes()).hasSize(3);
     }
 
     @Tag("long")
     @Test
-    void everySettingIsMissedInEveryOtherGroup() {
+    void everyPropertyIsRejectedInEveryOtherGroup() {
         List<ConfigurationPropertyName> settings = SettingPlaces.all();
         assertThat(settings.stream().map(ConfigurationPropertyName::getParent).distinct())
             .allSatisfy((group) -> assertThat(settings).allSatisfy((setting) -> {
@@ -104,7 +104,7 @@ class SettingsAsTypedTest {
     }
 
     @Test
-    void aSecretAtAWrongPlaceIsNotShown() throws IOException {
+    void misplacedSecretIsNotShown() throws IOException {
         yaml("secret: a-long-text");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(this::bind)
             .withMessageContaining("processhub.cluster.secret")
@@ -112,7 +112,7 @@ class SettingsAsTypedTest {
     }
 
     @Test
-    void variablesOfTheEnvironmentMayBeMeantForOthersAndAreOnlyWarnedOf(CapturedOutput output) {
+    void misplacedEnvironmentVariablesOnlyCauseWarning(CapturedOutput output) {
         this.environment.getPropertySources()
             .addLast(new SystemEnvironmentPropertySource(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
                     Map.of("PROCESSHUB_SECRET", "a-long-text", "PROCESSHUB_SERVICE_HOST", "10.0.0.1",
@@ -132,12 +132,12 @@ class SettingsAsTypedTest {
             "cluster: {heartbeat-timeout: 10}", "cluster: {join: {max-wait: 120}}",
             "hubs: {prices: {shutdown-timeout: 60}}", "lease-duration: ${t:2}", "max-state-size: 10",
             "max-message-size: 100" })
-    void aNumberWithoutAUnitThatNobodyMeansIsRefused(String line) throws IOException {
+    void implausibleNumberWithoutUnitIsRejected(String line) throws IOException {
         assertThat(refusalOfYaml(line)).contains("without a unit is", "(expected: a unit, such as");
     }
 
     @Test
-    void oneThatMakesSenseIsMillisecondsAsBefore(CapturedOutput output) throws IOException {
+    void plausibleNumberWithoutUnitIsMilliseconds(CapturedOutput output) throws IOException {
         yaml("{lease-duration: 500, shutdown-timeout: 30000, restart: {within: 500, backoff: {initial: 50}}, durability: {checkpoint-delay: 0}}");
         ProcessHubProperties settings = bind();
         assertThat(List.of(settings.leaseDuration(), settings.shutdownTimeout(), settings.restart().within(),
@@ -172,12 +172,12 @@ class SettingsAsTypedTest {
                     cluster: {labels: {zone: "'a'"}}            | a without quotes
                     cluster: {name: „feeds“}                    | feeds without quotes
                     """)
-    void whatWouldBecomeSomethingElseIsRefused(String line, String reason) throws IOException {
+    void valueThatParsingWouldChangeIsRejected(String line, String reason) throws IOException {
         assertThat(refusalOfYaml(line)).contains(reason);
     }
 
     @Test
-    void whatStaysAsItWasTypedIsTaken() throws IOException {
+    void valueThatParsingPreservesIsAccepted() throws IOException {
         yaml("""
                 hub-id: 7
                 children: [{id: 750, type: b, tags: [1.5, true, "NO"], metadata: {"[Tenant Name]": x, a.b: y}}]
@@ -191,7 +191,7 @@ class SettingsAsTypedTest {
     }
 
     @Test
-    void blanksAroundTextAreLeftOut() throws IOException {
+    void surroundingWhitespaceIsTrimmed() throws IOException {
         properties("cluster.name=prod \nprocesshub.hub-id=feeds\\u00a0\nprocesshub.migration.strategy=hot-swap \n");
         ProcessHubProperties settings = bind();
         assertThat(List.of(settings.cluster().name(), settings.hubId(), settings.migration().strategy()))
@@ -205,7 +205,7 @@ class SettingsAsTypedTest {
             cluster.name=Zürich            | 'Zürich' was read in the wrong encoding (expected: Z\\u00fcrich
             cluster.labels[Größe]=3        | was read in the wrong encoding
             """)
-    void quotesAndTextInAnotherEncodingAreRefused(String line, String reason) throws IOException {
+    void literalQuotesAndWrongEncodingAreRejected(String line, String reason) throws IOException {
         properties(line);
         assertThat(refusal()).contains(reason);
     }
@@ -230,13 +230,13 @@ class SettingsAsTypedTest {
             hubs.prices.hub-id=feeds # comment            | feeds, with the comment on a separate line
             shutdown-timeout="60s"                        | 60s without quotes
             """)
-    void aCommentBehindAValueIsRefused(String line, String reason) throws IOException {
+    void trailingCommentIsRejected(String line, String reason) throws IOException {
         properties(line);
         assertThat(refusal()).contains(reason);
     }
 
     @Test
-    void aNumberSignThatIsNoCommentIsTaken() throws IOException {
+    void numberSignThatIsPartOfValueIsAccepted() throws IOException {
         properties("""
                 hub-id=c#
                 processhub.children[0].metadata.channel=Slack #feeds
@@ -248,14 +248,14 @@ class SettingsAsTypedTest {
     }
 
     @Test
-    void quotesOfYamlKeepANumberSign() throws IOException {
+    void quotedYamlValueKeepsNumberSign() throws IOException {
         yaml("hub-id: 'feeds # 2'");
         assertThat(bind().hubId()).isEqualTo("feeds # 2");
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "\"a-long-text\"", "a-long-täxt" })
-    void aSecretThatIsMisreadIsNotShown(String typed) throws IOException {
+    void misparsedSecretIsNotShown(String typed) throws IOException {
         properties("cluster.secret=" + typed);
         assertThat(refusal()).contains("processhub.cluster.secret", "expected: only the secret")
             .doesNotContain("a-long");
@@ -267,7 +267,7 @@ class SettingsAsTypedTest {
             country: NO      | YAML parses NO as false
             country: 'ZÃ¼rich' | was read in the wrong encoding
             """)
-    void argumentsOfChildrenAreLookedAtToo(String line, String reason) throws IOException {
+    void childArgumentsAreValidatedToo(String line, String reason) throws IOException {
         yaml("children: [{args: {" + line + "}}]");
         ArgsBinder binder = new ArgsBinder(Binder.get(this.environment));
         assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
@@ -276,7 +276,7 @@ class SettingsAsTypedTest {
     }
 
     @Test
-    void blanksAndQuotesInArgumentsBelongToTheApplication() throws IOException {
+    void whitespaceAndQuotesInArgumentsArePreserved() throws IOException {
         yaml("children: [{args: {poll: 250, country: '\"a b\" '}}]");
         assertThat(new ArgsBinder(Binder.get(this.environment)).bind("processhub.children[0].args",
                 ResolvableType.forClass(Poll.class)))
@@ -286,7 +286,7 @@ class SettingsAsTypedTest {
     record Poll(Duration poll, String country) {
     }
 
-    /** Lines under {@code processhub}. */
+    /** Add a YAML source with these lines nested under {@code processhub}. */
     private void yaml(String lines) throws IOException {
         add(new YamlPropertySourceLoader(), "file.yml", "processhub:\n" + ("\n" + lines).replace("\n", "\n  "));
     }
