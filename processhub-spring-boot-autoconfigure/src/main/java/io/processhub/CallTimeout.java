@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Sets the timeout of calls that are made through a {@linkplain
- * ProcessHubOperations#client(Class, String) client}. On an interface, it applies to all
- * methods. On a method, it applies to that method and takes precedence.
+ * Sets the timeout of calls that are made through a
+ * {@linkplain ProcessHubOperations#client(Class, String) client}. On an interface, it
+ * applies to all methods. On a method, it applies to that method and takes precedence.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A hypothetical change to the members of a hub. Pass it to {@link
- * ProcessHubOperations#plan} to find out which children would move.
+ * A hypothetical change to the members of a hub. Pass it to
+ * {@link ProcessHubOperations#plan} to find out which children would move.
  */
 public sealed interface Change {
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * be used from any thread.
  * <p>
  * The context is passed to {@link ChildProcess#run}, and can also be a parameter of the
- * child's constructor or bean method. During construction, only {@link #key()}, {@link
- * #args()} and {@link #metadata()} are available.
+ * child's constructor or bean method. During construction, only {@link #key()},
+ * {@link #args()} and {@link #metadata()} are available.
  *
  * @param <A> the type of the child's arguments
  */

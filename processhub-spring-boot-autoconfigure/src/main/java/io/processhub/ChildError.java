@@ -39,7 +39,8 @@ public sealed interface ChildError {
 
         @Override
         public String message() {
-            return "child '" + this.key + "' already exists, " + (this.holders.isEmpty() ? "but is not assigned to a member"
+            return "child '" + this.key + "' already exists, " + (this.holders.isEmpty()
+                    ? "but is not assigned to a member"
                     : "on " + String.join(", ", this.holders.stream().map((claim) -> claim.member().value()).toList()));
         }
 

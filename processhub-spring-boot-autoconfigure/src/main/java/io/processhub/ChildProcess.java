@@ -17,9 +17,9 @@ public interface ChildProcess<A extends @Nullable Object> {
      * completion and throwing as failure, and the {@link RestartPolicy} determines what
      * happens next.
      * <p>
-     * This method runs on a dedicated thread, which is virtual unless {@link
-     * HubProcess#computes()} is set. The thread is interrupted when the child has to
-     * stop. An orderly stop or move first gives I/O in progress time to finish.
+     * This method runs on a dedicated thread, which is virtual unless
+     * {@link HubProcess#computes()} is set. The thread is interrupted when the child has
+     * to stop. An orderly stop or move first gives I/O in progress time to finish.
      * @param child the context of this incarnation
      * @throws Exception if the child fails; the failure is logged and recorded in the
      * registry

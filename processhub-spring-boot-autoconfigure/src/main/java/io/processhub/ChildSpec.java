@@ -104,8 +104,8 @@ public record ChildSpec(ChildKey key, String type, @Nullable Object args, Set<St
     }
 
     /**
-     * Return the type name of an annotation that is meta-annotated with {@link
-     * HubProcess}: the value of the meta-annotation or, if that is empty, the
+     * Return the type name of an annotation that is meta-annotated with
+     * {@link HubProcess}: the value of the meta-annotation or, if that is empty, the
      * annotation's own {@code value} attribute.
      */
     private static Optional<String> composedName(Annotation annotation) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * back and forth.
  * <p>
  * An implementation must be thread-safe, as the built-in strategies are. It is called
- * concurrently by the event loops of all hubs that share it and by callers of {@link
- * ProcessHubOperations#plan}.
+ * concurrently by the event loops of all hubs that share it and by callers of
+ * {@link ProcessHubOperations#plan}.
  * <p>
  * If the strategy throws an exception on the event loop, the hub reports it, the
  * operation that needed the result fails, and children stay on their current members.
@@ -49,8 +49,8 @@ public interface DistributionStrategy {
 
     /**
      * Select the owners of the given children with access to the other children and their
-     * holders. This is the method that the hub calls. By default, it delegates to {@link
-     * #owners(Collection, List, int)}.
+     * holders. This is the method that the hub calls. By default, it delegates to
+     * {@link #owners(Collection, List, int)}.
      * @param specs the children to place
      * @param context the local member's view of the hub
      * @return for each child, up to {@link DistributionContext#copies()} distinct members

@@ -9,15 +9,18 @@ import java.util.stream.Collectors;
  */
 final class ErrorText {
 
-    private static final int SHOWN = 3;
+    private static final int MAX_LISTED_ERRORS = 3;
 
     private ErrorText() {
     }
 
     static String of(String what, List<ChildError> errors) {
-        String text = errors.stream().limit(SHOWN).map(ChildError::message).collect(Collectors.joining("; "));
+        String text = errors.stream()
+            .limit(MAX_LISTED_ERRORS)
+            .map(ChildError::message)
+            .collect(Collectors.joining("; "));
         return errors.size() + ((errors.size() == 1) ? " child" : " children") + " not " + what + ": " + text
-                + (errors.size() > SHOWN ? "; and " + (errors.size() - SHOWN) + " more" : "");
+                + (errors.size() > MAX_LISTED_ERRORS ? "; and " + (errors.size() - MAX_LISTED_ERRORS) + " more" : "");
     }
 
 }

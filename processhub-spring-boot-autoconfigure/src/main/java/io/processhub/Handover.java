@@ -15,9 +15,9 @@ package io.processhub;
 public interface Handover<S> {
 
     /**
-     * Return the current state for a handover. This method is called after {@link
-     * ChildProcess#run run} has returned and the calls in progress have ended. It runs on
-     * a separate thread, which is interrupted after {@code
+     * Return the current state for a handover. This method is called after
+     * {@link ChildProcess#run run} has returned and the calls in progress have ended. It
+     * runs on a separate thread, which is interrupted after {@code
      * processhub.migration.hot-swap.handover-data-wait}.
      * <p>
      * If this method throws an exception, times out, or returns a state that cannot be
@@ -30,9 +30,9 @@ public interface Handover<S> {
     S exportState();
 
     /**
-     * Restore the latest saved state. This method is called before {@link
-     * ChildProcess#run run}, on the same thread, and only if a state exists. If it throws
-     * an exception, the child fails as if {@code run} had thrown it.
+     * Restore the latest saved state. This method is called before
+     * {@link ChildProcess#run run}, on the same thread, and only if a state exists. If it
+     * throws an exception, the child fails as if {@code run} had thrown it.
      * <p>
      * When a standby is promoted, this method is called on another thread while {@code
      * run} is executing. The role changes only after it has returned, so its writes are
@@ -60,9 +60,9 @@ public interface Handover<S> {
      * Merge two states after a network partition during which the child ran on both
      * sides, which the {@code divergence} strategy allows.
      * <p>
-     * This method is executed like a call to the child, concurrently with {@link
-     * ChildProcess#run run}. The hub calls {@link #exportState} before it and passes its
-     * result to {@link #importState}.
+     * This method is executed like a call to the child, concurrently with
+     * {@link ChildProcess#run run}. The hub calls {@link #exportState} before it and
+     * passes its result to {@link #importState}.
      * @param mine the state of the surviving instance, which has the higher epoch
      * @param theirs the state of the instance that was stopped
      * @return the state with which the child continues; {@code mine} by default

@@ -207,8 +207,8 @@ public interface Hub {
                 Duration timeout);
 
         /**
-         * Send a message to every replica of a child that implements {@link
-         * MessageReceiver}.
+         * Send a message to every replica of a child that implements
+         * {@link MessageReceiver}.
          * @param <R> the reply type
          * @param key the child ID
          * @param message the message
@@ -224,8 +224,8 @@ public interface Hub {
          * @param <T> the interface type
          * @param api an interface that the child implements
          * @param key the child ID
-         * @param timeout the timeout of each call, or {@code null} to use {@link
-         * CallTimeout} or the default
+         * @param timeout the timeout of each call, or {@code null} to use
+         * {@link CallTimeout} or the default
          * @return the proxy
          */
         <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout);

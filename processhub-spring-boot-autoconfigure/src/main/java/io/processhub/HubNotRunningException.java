@@ -19,8 +19,8 @@ public final class HubNotRunningException extends ProcessHubException {
      */
     public HubNotRunningException(String hubId) {
         super("hub '" + hubId + "' is not running on this member: it has not started yet, is shutting down, or was"
-              + " stopped by drain() or stopHub(). During startup, wait for ApplicationReadyEvent; otherwise, use"
-              + " another member. isAlive() returns whether the hub is running.");
+                + " stopped by drain() or stopHub(). During startup, wait for ApplicationReadyEvent; otherwise, use"
+                + " another member. isAlive() returns whether the hub is running.");
     }
 
 }

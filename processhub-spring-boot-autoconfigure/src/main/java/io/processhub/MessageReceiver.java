@@ -16,14 +16,14 @@ public interface MessageReceiver<M> {
      * Handle a message. Messages are delivered one at a time unless the class is
      * annotated with {@link Concurrent}.
      * <p>
-     * This method runs on its own thread, concurrently with {@link
-     * ChildProcess#run(ChildContext)}, so any state that both use must be thread-safe. It
-     * must not wait for another call to the same child, because that call would in turn
-     * wait for this one.
+     * This method runs on its own thread, concurrently with
+     * {@link ChildProcess#run(ChildContext)}, so any state that both use must be
+     * thread-safe. It must not wait for another call to the same child, because that call
+     * would in turn wait for this one.
      * @param message the message
-     * @return the reply, which must be serializable as JSON, or a {@link
-     * java.util.concurrent.CompletionStage} for it; the next message may be delivered
-     * before such a stage completes
+     * @return the reply, which must be serializable as JSON, or a
+     * {@link java.util.concurrent.CompletionStage} for it; the next message may be
+     * delivered before such a stage completes
      * @throws Exception if handling fails; the caller receives the exception's type and
      * message in a {@link ChildCallException}
      */

@@ -29,16 +29,16 @@ public final class NoQuorumException extends ProcessHubException {
      */
     public NoQuorumException(String hubId, Quorum quorum) {
         super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack() + "; children cannot be started or"
-              + " stopped until the quorum is restored. If members are permanently lost, call resetClusterSize().");
+                + " stopped until the quorum is restored. If members are permanently lost, call resetClusterSize().");
         this.quorum = quorum;
     }
 
     /**
      * Return whether an operation failed because the quorum was lost. That is the case if
-     * the failure or one of its causes is a {@code NoQuorumException}, a {@link
-     * ChildCallException} with the reason {@code NO_QUORUM} or from a child that threw a
-     * {@code NoQuorumException}, or a failed start, stop or update with a {@link
-     * ChildError.NoQuorum}.
+     * the failure or one of its causes is a {@code NoQuorumException}, a
+     * {@link ChildCallException} with the reason {@code NO_QUORUM} or from a child that
+     * threw a {@code NoQuorumException}, or a failed start, stop or update with a
+     * {@link ChildError.NoQuorum}.
      * @param failure any exception, including the wrappers that futures throw
      * @return {@code true} if the failure was caused by a missing quorum
      */

@@ -28,7 +28,8 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
      */
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members) {
         int copies = Math.max(1, this.redundancy.copies(members.size()));
-        return this.distribution.owners(specs, new PlannedContext(up(members), copies, this.registry, this.loads));
+        return this.distribution.owners(specs,
+                new PlannedContext(acceptingMembers(members), copies, this.registry, this.loads));
     }
 
     /**
@@ -38,11 +39,11 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
      * them
      */
     public Map<MemberId, Double> shares(List<Member> members) {
-        return this.distribution.shares(up(members));
+        return this.distribution.shares(acceptingMembers(members));
     }
 
     @SuppressWarnings("deprecation")
-    private static List<Member> up(List<Member> members) {
+    private static List<Member> acceptingMembers(List<Member> members) {
         return Succession.taking(members);
     }
 
@@ -59,7 +60,7 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
         List<ChildSpec> specs = children.stream().map(ChildRecord::spec).toList();
         List<Member> after = change.applyTo(members);
         Map<ChildKey, List<Member>> owners = owners(specs, after);
-        List<Member> taking = up(after);
+        List<Member> taking = acceptingMembers(after);
         List<MemberId> keeping = after.stream()
             .filter((member) -> !member.isLeaving() && !taking.contains(member))
             .map(Member::id)

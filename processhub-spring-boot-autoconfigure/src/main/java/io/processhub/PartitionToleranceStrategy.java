@@ -55,8 +55,8 @@ public interface PartitionToleranceStrategy {
     }
 
     /**
-     * Return the strategy to use after the cluster size has been set manually with {@link
-     * ProcessHubOperations#resetClusterSize}.
+     * Return the strategy to use after the cluster size has been set manually with
+     * {@link ProcessHubOperations#resetClusterSize}.
      * @param members the new cluster size
      * @return the adjusted strategy; this instance by default
      */

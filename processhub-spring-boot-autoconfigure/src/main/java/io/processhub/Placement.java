@@ -31,8 +31,8 @@ public record Placement(Map<String, String> labels, List<String> members) {
     }
 
     /**
-     * Return whether a member has all required labels. This method does not check {@link
-     * #members()}.
+     * Return whether a member has all required labels. This method does not check
+     * {@link #members()}.
      * @param member the member to check
      * @return {@code true} if the member has the labels
      */

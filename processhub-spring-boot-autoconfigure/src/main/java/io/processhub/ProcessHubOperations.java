@@ -10,16 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations that an application can perform on a hub, implemented by {@link
- * ProcessHubTemplate}.
+ * The operations that an application can perform on a hub, implemented by
+ * {@link ProcessHubTemplate}.
  * <p>
  * All methods may be called from any thread, and none of them blocks. Operations that
  * involve other members return a future or take effect asynchronously. Lookups read this
  * member's local view of the registry, so they need no network access and may be slightly
  * out of date.
  * <p>
- * A child ID that is not a valid {@link ChildKey} causes an {@link
- * IllegalArgumentException}.
+ * A child ID that is not a valid {@link ChildKey} causes an
+ * {@link IllegalArgumentException}.
  */
 public interface ProcessHubOperations {
 
@@ -92,8 +92,8 @@ public interface ProcessHubOperations {
      * later one wins, even if they were made on opposite sides of a network partition.
      * @param specs the new specs
      * @return a future that completes when the specs are in the registry, possibly before
-     * the resulting restarts and moves; a child that does not exist is reported as {@link
-     * ChildError.NotFound}
+     * the resulting restarts and moves; a child that does not exist is reported as
+     * {@link ChildError.NotFound}
      * @throws IllegalArgumentException if {@code specs} is empty
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
@@ -171,8 +171,8 @@ public interface ProcessHubOperations {
     /**
      * Change this member's share of the children relative to the other members, until the
      * hub stops on this member. If the distribution strategy moves children when members
-     * join, children move to or from this member to match the new share. Use {@link
-     * #plan} to preview the moves. This method returns immediately.
+     * join, children move to or from this member to match the new share. Use
+     * {@link #plan} to preview the moves. This method returns immediately.
      * @param weight the new weight; greater than 0 and at most 1000 (members have weight
      * 1 unless {@code processhub.cluster.weight} is set)
      * @throws IllegalArgumentException if the weight is out of range
@@ -215,8 +215,8 @@ public interface ProcessHubOperations {
 
     /**
      * Request that the polling member poll every {@link ChildSource} soon, for example
-     * after a row was inserted into a table. This method returns immediately. Use {@link
-     * #refreshAsync()} to wait for the result.
+     * after a row was inserted into a table. This method returns immediately. Use
+     * {@link #refreshAsync()} to wait for the result.
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */
@@ -265,8 +265,8 @@ public interface ProcessHubOperations {
      * immediately, and a running child is stopped first. If the child has replicas, a
      * parked one is restarted, or otherwise the active one.
      * <p>
-     * This method returns immediately. The state and incarnation of the child's {@link
-     * Claim} show the progress.
+     * This method returns immediately. The state and incarnation of the child's
+     * {@link Claim} show the progress.
      * @param id the child ID
      * @throws IllegalArgumentException if the child does not exist or no member holds it
      * @throws HubNotRunningException if the hub is not running on this member
@@ -277,10 +277,10 @@ public interface ProcessHubOperations {
     /**
      * Find a child by its ID.
      * <p>
-     * After a start has failed with {@link ChildError.TimedOut} or {@link
-     * ChildError.NoQuorum}, this method gives the final outcome 10 seconds later, on the
-     * member that requested the start. If the child is absent then but starts later, the
-     * hub stops it.
+     * After a start has failed with {@link ChildError.TimedOut} or
+     * {@link ChildError.NoQuorum}, this method gives the final outcome 10 seconds later,
+     * on the member that requested the start. If the child is absent then but starts
+     * later, the hub stops it.
      * @param id the child ID
      * @return the child's record, or empty if there is no such child
      */
@@ -299,8 +299,8 @@ public interface ProcessHubOperations {
     }
 
     /**
-     * Return all children. This method copies the whole list, so prefer {@link
-     * #children(Scope, String, int)} if there are many children.
+     * Return all children. This method copies the whole list, so prefer
+     * {@link #children(Scope, String, int)} if there are many children.
      * @return the records, sorted by ID
      */
     default List<ChildRecord> children() {
@@ -342,9 +342,9 @@ public interface ProcessHubOperations {
     List<ChildRecord> withMetadata(String name, String value);
 
     /**
-     * Send a message to a child without expecting a reply. The guarantees of {@link
-     * #ask(String, Object, Class, Duration)} apply, with a timeout of 10 seconds. The
-     * caller does not have to wait for the future.
+     * Send a message to a child without expecting a reply. The guarantees of
+     * {@link #ask(String, Object, Class, Duration)} apply, with a timeout of 10 seconds.
+     * The caller does not have to wait for the future.
      * @param id the child ID
      * @param message the message
      * @return a future that completes when the child has handled the message, or fails
@@ -362,8 +362,8 @@ public interface ProcessHubOperations {
      * @param id the child ID
      * @param message the message
      * @param reply the reply type
-     * @return a future that completes with the reply, or fails with a {@link
-     * ChildCallException}
+     * @return a future that completes with the reply, or fails with a
+     * {@link ChildCallException}
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      * @see #ask(String, Object, Class, Duration)
@@ -386,8 +386,8 @@ public interface ProcessHubOperations {
      * @param message the message
      * @param reply the reply type
      * @param timeout the total timeout of the call, including any time spent waiting
-     * @return a future that completes with the reply, or fails with a {@link
-     * ChildCallException}
+     * @return a future that completes with the reply, or fails with a
+     * {@link ChildCallException}
      * @throws IllegalArgumentException if the timeout is not positive or exceeds 365 days
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
@@ -431,9 +431,9 @@ public interface ProcessHubOperations {
 
     /**
      * Create a proxy that calls a child through an interface that the child's class
-     * implements. Each invocation has the guarantees of {@link #ask(String, Object,
-     * Class, Duration)}, and a timeout of 10 seconds unless {@link CallTimeout} specifies
-     * another.
+     * implements. Each invocation has the guarantees of
+     * {@link #ask(String, Object, Class, Duration)}, and a timeout of 10 seconds unless
+     * {@link CallTimeout} specifies another.
      * <p>
      * Methods that return a {@link CompletableFuture} return immediately, and methods
      * that return a Reactor type call the child on subscription. All other methods,

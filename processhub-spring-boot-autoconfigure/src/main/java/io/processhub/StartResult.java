@@ -53,8 +53,8 @@ public record StartResult(Map<ChildKey, List<Claim>> started, List<ChildError> e
     }
 
     /**
-     * Return the IDs of the started children, in the form that {@link
-     * ProcessHubOperations#stopAll} accepts.
+     * Return the IDs of the started children, in the form that
+     * {@link ProcessHubOperations#stopAll} accepts.
      * @return the IDs, in the order of the request
      */
     public List<String> ids() {

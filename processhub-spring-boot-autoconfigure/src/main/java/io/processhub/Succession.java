@@ -38,7 +38,7 @@ public final class Succession {
         List<Member> placed = members;
         for (Member member : members) {
             if (member.isLeaving() && successor(member, placed) == null) {
-                placed = succeeded(member, placed);
+                placed = withSuccessorFor(member, placed);
             }
         }
         List<Member> taking = new ArrayList<>(placed.size());
@@ -55,7 +55,7 @@ public final class Succession {
      * to replace a member that is not leaving yet takes the leaving member's place
      * instead.
      */
-    private static List<Member> succeeded(Member leaving, List<Member> members) {
+    private static List<Member> withSuccessorFor(Member leaving, List<Member> members) {
         for (Member heir : members) {
             if (heir.isUp() && leaving.application().isOutdatedBy(heir.application()) && isWaiting(heir, members)) {
                 return members.stream()

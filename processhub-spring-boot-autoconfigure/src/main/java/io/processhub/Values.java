@@ -22,14 +22,14 @@ final class Values {
      * The maximum duration of a setting. Longer durations could overflow in calculations
      * and would effectively mean forever.
      */
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration MAX_DURATION = Duration.ofDays(365);
 
     private Values() {
     }
 
     /** Reject a duration that is not positive or exceeds a year. */
     static void requirePositive(String name, Duration value) {
-        if (!value.isPositive() || value.compareTo(LONGEST) > 0) {
+        if (!value.isPositive() || value.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0, at most 365 days)");
         }
     }

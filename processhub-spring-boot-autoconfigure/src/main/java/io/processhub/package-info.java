@@ -1,7 +1,7 @@
 /**
  * The API for running keyed, long-running tasks, called children, on a cluster. Start
- * with {@link ProcessHubTemplate} to start, find, call and stop children, and with {@link
- * ChildProcess} to write one.
+ * with {@link ProcessHubTemplate} to start, find, call and stop children, and with
+ * {@link ChildProcess} to write one.
  * <p>
  * A <em>hub</em> is a named group of application instances, its <em>members</em>, that
  * share a set of children. The hub's <em>registry</em> has a record for each child. A
@@ -11,9 +11,9 @@
  * when a member is lost.
  * <p>
  * Applications can observe the hub through {@link ProcessHubEvent events}, and can
- * replace its policies by implementing strategy interfaces such as {@link
- * DistributionStrategy}. The packages under {@code io.processhub.internal} are not part
- * of the API. {@code DESIGN.md} in the source repository explains how they work.
+ * replace its policies by implementing strategy interfaces such as
+ * {@link DistributionStrategy}. The packages under {@code io.processhub.internal} are not
+ * part of the API. {@code DESIGN.md} in the source repository explains how they work.
  */
 @NullMarked
 package io.processhub;

@@ -61,7 +61,7 @@ final class Architecture {
     /** The other packages that each package may use. The root package is "". */
     static final Map<String, List<String>> TABLE = table();
 
-    private static final Map<String, Set<String>> CLOCKS_AND_DICE = Map.of("java.lang.System",
+    private static final Map<String, Set<String>> TIME_AND_RANDOMNESS = Map.of("java.lang.System",
             Set.of("currentTimeMillis", "nanoTime", "getLogger", "out", "err"), "java.lang.Math", Set.of("random"),
             "java.lang.StrictMath", Set.of("random"), "java.util.UUID", Set.of("randomUUID"), "java.util.Collections",
             Set.of("shuffle"), "java.lang.Object", Set.of("wait", "notify", "notifyAll"));
@@ -135,7 +135,7 @@ final class Architecture {
             .as("pure classes");
     }
 
-    static ArchRule arrowsOf(String name) {
+    static ArchRule dependenciesOf(String name) {
         List<String> upward = with(TABLE.getOrDefault(name, List.of()), name);
         return noClasses().that(in(List.of(name)))
             .should()
@@ -211,7 +211,7 @@ final class Architecture {
             .dependOnClassesThat(belongToAnyOf(ConcurrentHashMap.class));
     }
 
-    static ArchRule onlyTheRootAnswersFutures() {
+    static ArchRule onlyTheRootUsesFutures() {
         return noClasses().that(pure().and(not(in(List.of("")))))
             .should()
             .dependOnClassesThat(belongToAnyOf(CompletableFuture.class, CompletionStage.class));
@@ -248,7 +248,7 @@ final class Architecture {
         }
     }
 
-    static ArchRule noClocksAndDice() {
+    static ArchRule noClockOrRandomTypes() {
         return noClasses().that(pure())
             .should()
             .dependOnClassesThat(belongToAnyOf(Clock.class, InstantSource.class, Random.class, SplittableRandom.class,
@@ -256,20 +256,20 @@ final class Architecture {
                 .or(resideInAPackage("java.util.random")));
     }
 
-    static ArchRule nobodyAsksForTimeOrChance() {
+    static ArchRule noCallsForTimeOrRandomness() {
         return noClasses().that(pure())
             .should()
             .accessTargetWhere(JavaAccess.Predicates
-                .target(describe("a source of time or randomness", Architecture::isClockOrDie)));
+                .target(describe("a source of time or randomness", Architecture::isTimeOrRandomness)));
     }
 
-    private static boolean isClockOrDie(AccessTarget target) {
+    private static boolean isTimeOrRandomness(AccessTarget target) {
         String owner = target.getOwner().getName();
         return owner.startsWith("java.time.") && target.getName().equals("now")
-                || CLOCKS_AND_DICE.getOrDefault(owner, Set.of()).contains(target.getName());
+                || TIME_AND_RANDOMNESS.getOrDefault(owner, Set.of()).contains(target.getName());
     }
 
-    static ArchRule textOfUsersForgesNoLinesOfTheLog() {
+    static ArchRule onlyTheEscapingLoggerIsUsed() {
         return noClasses().that(not(belongToAnyOf(EscapingLogger.class)))
             .should()
             .dependOnClassesThat(belongToAnyOf(LoggerFactory.class, System.Logger.class, Logger.class))

@@ -54,7 +54,7 @@ class ArchitectureTest {
     @ParameterizedTest(name = "from ''{0}''")
     @MethodSource("packages")
     void arrowsPointUpTheTable(String name) {
-        Architecture.arrowsOf(name).check(CLASSES);
+        Architecture.dependenciesOf(name).check(CLASSES);
     }
 
     static Set<String> packages() {
@@ -73,9 +73,9 @@ class ArchitectureTest {
                 Architecture.hazelcastInternalsStayInTheBridge(), Architecture.springStaysOutOfTheHazelcastPackage(),
                 Architecture.testLibrariesStayInThePackageForTests(), Architecture.noThreads(),
                 Architecture.noConcurrency(), Architecture.onlyTheViewIsAConcurrentMap(),
-                Architecture.onlyTheRootAnswersFutures(), Architecture.noSynchronizedMethods(),
-                Architecture.noSynchronizedBlocks(), Architecture.noClocksAndDice(),
-                Architecture.nobodyAsksForTimeOrChance(), Architecture.textOfUsersForgesNoLinesOfTheLog(),
+                Architecture.onlyTheRootUsesFutures(), Architecture.noSynchronizedMethods(),
+                Architecture.noSynchronizedBlocks(), Architecture.noClockOrRandomTypes(),
+                Architecture.noCallsForTimeOrRandomness(), Architecture.onlyTheEscapingLoggerIsUsed(),
                 Architecture.applicationCodeRunsOnIsolatedThreads(), Architecture.everyPackageIsNullMarked(),
                 Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
             .map((rule) -> Named.of(rule.getDescription(), rule));
@@ -90,7 +90,7 @@ class ArchitectureTest {
     }
 
     static Stream<Arguments> breakers() {
-        return Stream.of(breaks(Architecture.arrowsOf(""), RuleBreakers.PointsDown.class),
+        return Stream.of(breaks(Architecture.dependenciesOf(""), RuleBreakers.PointsDown.class),
                 breaks(Architecture.pureClassesUseTheJdkOnly(), RuleBreakers.KnowsSpring.class,
                         RuleBreakers.KnowsHazelcast.class, RuleBreakers.KnowsJackson.class, RuleBreakers.Logs.class),
                 breaks(Architecture.hazelcastStaysInItsPackage(), RuleBreakers.KnowsHazelcast.class),
@@ -102,13 +102,13 @@ class ArchitectureTest {
                 breaks(Architecture.onlyTheViewIsAConcurrentMap(), RuleBreakers.SharesAMap.class),
                 breaks(Architecture.noSynchronizedMethods(), RuleBreakers.SynchronizesMethods.class),
                 breaks(Architecture.noSynchronizedBlocks(), RuleBreakers.SynchronizesBlocks.class),
-                breaks(Architecture.noClocksAndDice(), RuleBreakers.HasAClock.class, RuleBreakers.HasDice.class,
+                breaks(Architecture.noClockOrRandomTypes(), RuleBreakers.HasAClock.class, RuleBreakers.HasDice.class,
                         RuleBreakers.HasDiceOfItsThread.class),
-                breaks(Architecture.nobodyAsksForTimeOrChance(), RuleBreakers.AsksForTheInstant.class,
+                breaks(Architecture.noCallsForTimeOrRandomness(), RuleBreakers.AsksForTheInstant.class,
                         RuleBreakers.RefersToTheInstant.class, RuleBreakers.AsksForTheDate.class,
                         RuleBreakers.AsksForMillis.class, RuleBreakers.AsksForNanos.class,
                         RuleBreakers.AsksForANumber.class, RuleBreakers.AsksForAnId.class, RuleBreakers.Shuffles.class),
-                breaks(Architecture.textOfUsersForgesNoLinesOfTheLog(), RuleBreakers.Logs.class),
+                breaks(Architecture.onlyTheEscapingLoggerIsUsed(), RuleBreakers.Logs.class),
                 breaks(Architecture.everyPackageIsNullMarked(), HazelcastInstance.class),
                 breaks(Architecture.hazelcastIsNamedWhereItIs(), RuleBreakers.HazelcastClaims.class))
             .flatMap((some) -> some);

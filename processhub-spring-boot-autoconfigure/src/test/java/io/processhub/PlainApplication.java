@@ -8,6 +8,7 @@ import java.lang.annotation.Target;
 
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
+import io.processhub.support.LongRun;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -32,12 +33,12 @@ import org.springframework.context.annotation.Import;
 @ImportAutoConfiguration({ PropertyPlaceholderAutoConfiguration.class, LifecycleAutoConfiguration.class,
         ApplicationAvailabilityAutoConfiguration.class, JacksonAutoConfiguration.class,
         ProcessHubAutoConfiguration.class, SeveralHubsAutoConfiguration.class })
-@Import(PlainApplication.Everything.class)
+@Import(PlainApplication.FullAutoConfiguration.class)
 public @interface PlainApplication {
 
     @ConditionalOnProperty("processhub.long")
     @EnableAutoConfiguration
-    class Everything {
+    class FullAutoConfiguration {
 
     }
 

@@ -56,7 +56,7 @@ class ReleasedTest {
     }
 
     private static List<String> releasedMembers() throws IOException {
-        return released().stream().filter((line) -> line.contains(" :: ")).map(ReleasedTest::essence).toList();
+        return released().stream().filter((line) -> line.contains(" :: ")).map(ReleasedTest::normalize).toList();
     }
 
     @BeforeAll
@@ -67,7 +67,7 @@ class ReleasedTest {
             for (Class<?> type : publicClasses()) {
                 api.add(type.getName());
                 members(type).map((member) -> type.getName() + " :: " + member)
-                    .filter((line) -> known.add(essence(line)))
+                    .filter((line) -> known.add(normalize(line)))
                     .forEach(api::add);
             }
             Files.write(LISTS.resolve("api.txt"), api);
@@ -111,7 +111,7 @@ class ReleasedTest {
         Set<String> members = new HashSet<>();
         for (String name : classes) {
             assertThat(Modifier.isPublic(type(name).getModifiers())).as(name).isTrue();
-            members(type(name)).forEach((member) -> members.add(essence(name + " :: " + member)));
+            members(type(name)).forEach((member) -> members.add(normalize(name + " :: " + member)));
         }
         return members;
     }
@@ -126,7 +126,7 @@ class ReleasedTest {
         List<String> current = currentMembers(Objects.requireNonNull(lines.get(false))).stream()
             .map((member) -> member.replaceFirst(" throws .*", ""))
             .toList();
-        assertThat(Objects.requireNonNull(lines.get(true)).stream().map(ReleasedTest::essence)).isNotEmpty()
+        assertThat(Objects.requireNonNull(lines.get(true)).stream().map(ReleasedTest::normalize)).isNotEmpty()
             .isSubsetOf(current);
         assertThat(Files.readAllLines(LISTS.resolve("properties-" + release + ".txt"))).isNotEmpty()
             .isSubsetOf(settings());
@@ -141,12 +141,12 @@ class ReleasedTest {
             if (type.isInterface() && !type.isSealed() && !type.isAnnotation()) {
                 Arrays.stream(type.getDeclaredMethods())
                     .filter((method) -> Modifier.isAbstract(method.getModifiers()))
-                    .forEach((method) -> wanted.add(essence(name + " :: " + method.toGenericString())));
+                    .forEach((method) -> wanted.add(normalize(name + " :: " + method.toGenericString())));
             }
         }
         released().stream()
             .filter((line) -> line.contains(" abstract "))
-            .map(ReleasedTest::essence)
+            .map(ReleasedTest::normalize)
             .forEach(wanted::remove);
         assertThat(wanted).isEmpty();
     }
@@ -217,7 +217,7 @@ class ReleasedTest {
     /**
      * Normalize a signature by removing the ignored modifiers and the declaring class.
      */
-    private static String essence(String line) {
+    private static String normalize(String line) {
         String[] parts = line.replaceAll(MODIFIERS, "").replaceAll(";$", "").replace(", ", ",").split(" :: ");
         String name = "[\\w.$]+\\.([\\w$]+" + (parts[1].contains("(") ? "\\()" : ")$");
         return parts[0] + " " + parts[1].replaceFirst(name, "$1");

@@ -28,7 +28,8 @@ public final class Options {
         for (String arg : args) {
             String[] parts = arg.split("=", 2);
             if (parts.length < 2 || values.put(parts[0], parts[1]) == null) {
-                throw new IllegalArgumentException("option: " + arg + " (expected: name=value with a name from " + values + ")");
+                throw new IllegalArgumentException(
+                        "option: " + arg + " (expected: name=value with a name from " + values + ")");
             }
         }
         return new Options(values);

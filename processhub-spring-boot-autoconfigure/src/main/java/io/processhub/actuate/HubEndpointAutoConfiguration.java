@@ -1,11 +1,11 @@
 package io.processhub.actuate;
 
 import io.processhub.internal.actuate.AuditTrail;
-import io.processhub.internal.actuate.BrokenJson;
-import io.processhub.internal.actuate.KnownParameters;
+import io.processhub.internal.actuate.InvalidJsonExceptionResolver;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.actuate.UnknownParameterAdvisor;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.MonotonicClock;
 
@@ -46,8 +46,8 @@ public final class HubEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
-    KnownParameters processHubKnownParameters() {
-        return new KnownParameters();
+    UnknownParameterAdvisor processHubKnownParameters() {
+        return new UnknownParameterAdvisor();
     }
 
     /** A separate configuration class because Spring MVC is optional. */
@@ -58,8 +58,8 @@ public final class HubEndpointAutoConfiguration {
     static class OverHttp {
 
         @Bean
-        BrokenJson processHubBrokenJson(PathMappedEndpoints endpoints) {
-            return new BrokenJson(endpoints);
+        InvalidJsonExceptionResolver processHubBrokenJson(PathMappedEndpoints endpoints) {
+            return new InvalidJsonExceptionResolver(endpoints);
         }
 
     }

@@ -35,8 +35,8 @@ public final class HubHealthAutoConfiguration {
             HubHealthProperties properties) {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
-            .forEach((parts) -> entries.put(entry(parts.profile().hubId()),
-                    new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::hogs,
+            .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
+                    new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
                             () -> HubHealthIndicator.detailsOf(parts.hub()), properties.failingShare())));
         return CompositeHealthContributor.fromMap(entries);
     }

@@ -86,11 +86,12 @@ public final class HubHealthIndicator implements HealthIndicator {
             details.put("unreachedPeers", peers);
         }
         Vitals vitals = hub.vitals();
-        if (vitals.arbiterTrouble() != null) {
-            details.put("database", "the last request to the arbiter database failed (" + vitals.arbiterTrouble()
-            + "). Until a request succeeds, no voter can be added or evicted. Children that are still"
-            + " running continue for at most processhub.partition-tolerance.database.outage, and stop"
-            + " earlier if a member is lost.");
+        if (vitals.arbiterFailure() != null) {
+            details.put("database",
+                    "the last request to the arbiter database failed (" + vitals.arbiterFailure()
+                            + "). Until a request succeeds, no voter can be added or evicted. Children that are still"
+                            + " running continue for at most processhub.partition-tolerance.database.outage, and stop"
+                            + " earlier if a member is lost.");
         }
         if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());

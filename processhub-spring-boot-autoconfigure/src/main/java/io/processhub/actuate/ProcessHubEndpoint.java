@@ -16,8 +16,8 @@ import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.actuate.PlanPage;
 import io.processhub.internal.actuate.ProcessHubEndpointProperties;
 import io.processhub.internal.actuate.Query;
-import io.processhub.internal.actuate.RefusedRequestException;
-import io.processhub.internal.actuate.ShownValues;
+import io.processhub.internal.actuate.RejectedRequestException;
+import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,7 @@ public final class ProcessHubEndpoint {
      * @param context the security context, which determines whether argument and metadata
      * values are shown
      * @param hub the ID of the hub
-     * @param part one of {@code members}, {@code children}, {@code child}, {@code moves},
+     * @param part one of "members", {@code children}, {@code child}, {@code moves},
      * {@code ring} and {@code plan}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
@@ -126,7 +126,7 @@ public final class ProcessHubEndpoint {
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
-            default -> throw new RefusedRequestException(RefusedRequestException.NOT_FOUND,
+            default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                     "part: " + part + " (expected: one of " + PARTS + ")" + Suggestion.didYouMean(part, PARTS));
         };
     }
@@ -137,7 +137,8 @@ public final class ProcessHubEndpoint {
         }
         ChildKey key = ChildKey.of(id);
         return ChildPage.find(hub, key)
-            .map((row) -> ChildDetails.of(hub, row, new ShownValues(this.sanitizer, this.properties.shows(context))))
+            .map((row) -> ChildDetails.of(hub, row,
+                    new SanitizedValues(this.sanitizer, this.properties.shows(context))))
             .orElseThrow(() -> HubActions.notFound(key));
     }
 
@@ -172,12 +173,12 @@ public final class ProcessHubEndpoint {
         int status = DONE.contains(operation) ? OK : ACCEPTED;
         WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);
-            return named.members()
-                .askedBy(AuditTrail.name(context),
+            return named.localHub()
+                .runAsOperator(AuditTrail.name(context),
                         () -> new HubActions(named, id, member, members, weight, force, type, args, tags)
                             .act(operation));
         });
-        this.audit.write(context, operation, new AuditTrail.Deed(hub, id, member, members, weight), answer);
+        this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight), answer);
         return answer;
     }
 
@@ -186,7 +187,7 @@ public final class ProcessHubEndpoint {
         return this.hubs.stream()
             .filter((hub) -> hub.id().equals(id))
             .findFirst()
-            .orElseThrow(() -> new RefusedRequestException(RefusedRequestException.NOT_FOUND,
+            .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                     "hub: " + id + " (expected: one of " + known + ")" + Suggestion.didYouMean(id, known)));
     }
 

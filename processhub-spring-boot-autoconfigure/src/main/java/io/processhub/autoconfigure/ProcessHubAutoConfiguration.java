@@ -3,7 +3,7 @@ package io.processhub.autoconfigure;
 import io.processhub.Hub;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.autoconfigure.HubConfiguration;
-import io.processhub.internal.autoconfigure.OnHubs;
+import io.processhub.internal.autoconfigure.OnNamedHubsCondition;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Import;
  */
 @AutoConfiguration(afterName = "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration")
 @ConditionalOnBooleanProperty(name = "processhub.enabled", matchIfMissing = true)
-@Conditional(OnHubs.None.class)
+@Conditional(OnNamedHubsCondition.None.class)
 @Import(HubConfiguration.class)
 public final class ProcessHubAutoConfiguration {
 

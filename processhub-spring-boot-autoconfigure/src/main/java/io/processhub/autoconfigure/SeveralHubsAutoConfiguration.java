@@ -1,7 +1,7 @@
 package io.processhub.autoconfigure;
 
 import io.processhub.internal.autoconfigure.HubConfiguration;
-import io.processhub.internal.autoconfigure.OnHubs;
+import io.processhub.internal.autoconfigure.OnNamedHubsCondition;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Import;
 @AutoConfiguration(before = ProcessHubAutoConfiguration.class,
         afterName = "org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration")
 @ConditionalOnBooleanProperty(name = "processhub.enabled", matchIfMissing = true)
-@Conditional(OnHubs.class)
+@Conditional(OnNamedHubsCondition.class)
 @Import(HubConfiguration.class)
 public final class SeveralHubsAutoConfiguration {
 

@@ -17,6 +17,7 @@ import org.springframework.context.annotation.Bean;
  * Auto-configuration that makes Spring Cloud LoadBalancer route a request to the member
  * that runs a given child. Set {@code processhub.routing.enabled} to {@code false} to
  * disable it.
+ *
  * @see ChildRoutingSupplier
  */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")

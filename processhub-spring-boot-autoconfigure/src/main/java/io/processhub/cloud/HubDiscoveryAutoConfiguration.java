@@ -1,9 +1,9 @@
 package io.processhub.cloud;
 
 import com.netflix.appinfo.ApplicationInfoManager;
-import io.processhub.internal.cloud.Announcement;
 import io.processhub.internal.cloud.DiscoveredMembers;
-import io.processhub.internal.cloud.EurekaAnnouncement;
+import io.processhub.internal.cloud.EurekaMetadataPublisher;
+import io.processhub.internal.cloud.RegistrationMetadataPublisher;
 import io.processhub.internal.cloud.ServiceIds;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.HostAddress;
@@ -25,8 +25,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Auto-configuration that lets members discover each other through Spring Cloud's {@link
- * DiscoveryClient}, and publishes this member's address in the service registry.
+ * Auto-configuration that lets members discover each other through Spring Cloud's
+ * {@link DiscoveryClient}, and publishes this member's address in the service registry.
  */
 @AutoConfiguration(afterName = { "io.processhub.autoconfigure.ProcessHubAutoConfiguration",
         "org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration",
@@ -44,8 +44,9 @@ public final class HubDiscoveryAutoConfiguration {
     }
 
     @Bean
-    Announcement processHubAnnouncement(ObjectProvider<HubParts> hubs, ObjectProvider<Registration> registrations) {
-        return new Announcement(() -> address(hubs), registrations);
+    RegistrationMetadataPublisher processHubAnnouncement(ObjectProvider<HubParts> hubs,
+            ObjectProvider<Registration> registrations) {
+        return new RegistrationMetadataPublisher(() -> address(hubs), registrations);
     }
 
     /**
@@ -81,9 +82,9 @@ public final class HubDiscoveryAutoConfiguration {
     static class Eureka {
 
         @Bean
-        EurekaAnnouncement processHubEurekaAnnouncement(ObjectProvider<HubParts> hubs,
+        EurekaMetadataPublisher processHubEurekaAnnouncement(ObjectProvider<HubParts> hubs,
                 ObjectProvider<ApplicationInfoManager> instances) {
-            return new EurekaAnnouncement(() -> address(hubs), instances);
+            return new EurekaMetadataPublisher(() -> address(hubs), instances);
         }
 
     }

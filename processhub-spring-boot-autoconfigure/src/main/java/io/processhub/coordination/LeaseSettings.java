@@ -16,7 +16,7 @@ import io.processhub.internal.quorum.LeaseTimes;
  */
 public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
 
-    private static final Duration SHORTEST = Duration.ofMillis(200);
+    private static final Duration MIN_DURATION = Duration.ofMillis(200);
 
     /**
      * The default settings: a lease of one second, which must expire before a takeover.
@@ -28,7 +28,7 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
      * @throws IllegalArgumentException if the duration is out of range
      */
     public LeaseSettings {
-        if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LeaseTimes.LONGEST) > 0) {
+        if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(LeaseTimes.MAX_DURATION) > 0) {
             throw new IllegalArgumentException("lease-duration: " + duration + " (expected: 200 ms to 1 min)");
         }
     }
@@ -39,7 +39,7 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
      * @return the lease duration plus a margin for clock drift
      */
     public Duration patience() {
-        return times().patience();
+        return times().reservationTimeout();
     }
 
     /**

@@ -14,9 +14,9 @@ import java.time.Duration;
  */
 public record RecoverySettings(Duration settle, int rate) {
 
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration MAX_SETTLE = Duration.ofHours(1);
 
-    private static final int MOST = 1_000_000;
+    private static final int MAX_RATE = 1_000_000;
 
     /** The default settings: wait three seconds, then restore 500 children per second. */
     public static final RecoverySettings DEFAULT = new RecoverySettings(Duration.ofSeconds(3), 500);
@@ -26,11 +26,11 @@ public record RecoverySettings(Duration settle, int rate) {
      * @throws IllegalArgumentException if a value is out of range
      */
     public RecoverySettings {
-        if (settle.isNegative() || settle.compareTo(LONGEST) > 0) {
+        if (settle.isNegative() || settle.compareTo(MAX_SETTLE) > 0) {
             throw new IllegalArgumentException("cluster-settle: " + settle + " (expected: 0 to 1 hour)");
         }
-        if (rate < 1 || rate > MOST) {
-            throw new IllegalArgumentException("recovery-rate: " + rate + " (expected: 1 to " + MOST + ")");
+        if (rate < 1 || rate > MAX_RATE) {
+            throw new IllegalArgumentException("recovery-rate: " + rate + " (expected: 1 to " + MAX_RATE + ")");
         }
     }
 

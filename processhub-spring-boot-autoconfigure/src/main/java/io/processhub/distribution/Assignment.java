@@ -25,15 +25,15 @@ import io.processhub.Member;
  */
 final class Assignment {
 
-    private final Rings.Question rings;
+    private final Rings.RingLookup rings;
 
-    private final Room room;
+    private final MemberCapacity capacity;
 
     private final int copies;
 
-    Assignment(Rings.Question rings, Room room, int copies) {
+    Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
         this.rings = rings;
-        this.room = room;
+        this.capacity = capacity;
         this.copies = copies;
     }
 
@@ -54,30 +54,31 @@ final class Assignment {
         children.forEach((spec) -> ranked.add(new Ranked(TextHash.of(spec.key().value() + "#rank"), spec)));
         ranked.sort(Comparator.comparingLong(Ranked::rank).thenComparing((child) -> child.spec().key()));
         Map<ChildKey, List<Member>> owners = HashMap.newHashMap(ranked.size());
-        ranked.forEach((child) -> owners.put(child.spec().key(), stay(child.spec(), holdings)));
+        ranked.forEach((child) -> owners.put(child.spec().key(), retainHolders(child.spec(), holdings)));
         ranked.forEach((child) -> {
             List<Member> owning = owners.getOrDefault(child.spec().key(), List.of());
             if (owning.size() < this.copies && owning.size() < holdings.of(child.spec().key()).size()) {
-                makeRoom(child.spec(), owning);
+                reassignOverflow(child.spec(), owning);
             }
             complete(child.spec(), owning);
         });
         return owners;
     }
 
-    private List<Member> stay(ChildSpec spec, Holdings holdings) {
+    private List<Member> retainHolders(ChildSpec spec, Holdings holdings) {
         List<Member> owners = new ArrayList<>(this.copies);
         for (Member holder : holdings.of(spec.key())) {
-            if (owners.size() < this.copies && spec.placement().admits(holder) && this.room.isLeft(holder)) {
+            if (owners.size() < this.copies && spec.placement().admits(holder) && this.capacity.hasCapacity(holder)) {
                 take(owners, holder);
             }
         }
         return owners;
     }
 
-    private void makeRoom(ChildSpec spec, List<Member> owners) {
+    private void reassignOverflow(ChildSpec spec, List<Member> owners) {
         for (int missing = this.copies - owners.size(); missing > 0; missing--) {
-            Member next = this.room.most((member) -> spec.placement().admits(member) && !owners.contains(member));
+            Member next = this.capacity
+                .leastLoaded((member) -> spec.placement().admits(member) && !owners.contains(member));
             if (next != null) {
                 take(owners, next);
             }
@@ -88,7 +89,7 @@ final class Assignment {
         int missing = this.copies - owners.size();
         if (missing > 0) {
             Ring ring = this.rings.ring(spec.placement());
-            ring.owners(spec.key(), missing, (member) -> this.room.isLeft(member) && !owners.contains(member))
+            ring.owners(spec.key(), missing, (member) -> this.capacity.hasCapacity(member) && !owners.contains(member))
                 .forEach((member) -> take(owners, member));
             int crowded = this.copies - owners.size();
             if (crowded > 0) {
@@ -100,7 +101,7 @@ final class Assignment {
 
     private void take(List<Member> owners, Member member) {
         owners.add(member);
-        this.room.take(member);
+        this.capacity.take(member);
     }
 
 }

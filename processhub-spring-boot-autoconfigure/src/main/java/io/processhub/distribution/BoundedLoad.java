@@ -87,7 +87,7 @@ public final class BoundedLoad implements DistributionStrategy {
     private Map<ChildKey, List<Member>> assign(Collection<ChildSpec> specs, Collection<ChildSpec> all,
             List<Member> members, int copies, Assignment.Holdings holdings) {
         Assignment assignment = new Assignment(this.rings.of(members),
-                new Room(members, all.size(), copies, this.epsilon), copies);
+                new MemberCapacity(members, all.size(), copies, this.epsilon), copies);
         Map<ChildKey, List<Member>> assigned = assignment.of(all, holdings);
         Map<ChildKey, List<Member>> owners = LinkedHashMap.newLinkedHashMap(specs.size());
         specs.forEach((spec) -> owners.put(spec.key(), assigned.getOrDefault(spec.key(), List.of())));

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * {@link DistributionStrategy} that assigns a child to the members named in its spec (see
  * {@link ChildSpec#boundTo(List)}) and does not rebalance it.
  * <p>
- * While none of those members is available, the child is {@linkplain
- * io.processhub.ChildRecord#isPending() pending}. With the fallback enabled, it is
- * instead placed by consistent hashing until one of them returns.
+ * While none of those members is available, the child is
+ * {@linkplain io.processhub.ChildRecord#isPending() pending}. With the fallback enabled,
+ * it is instead placed by consistent hashing until one of them returns.
  */
 public final class Guided implements DistributionStrategy {
 

@@ -36,7 +36,7 @@ public final class LoadBalancer implements DistributionStrategy {
     public static final LoadSampling DEFAULT_SAMPLING = new LoadSampling(Duration.ofSeconds(10), 30, 0.9);
 
     /** The minimum share, so that even a fully loaded member receives some children. */
-    private static final double LEAST = 0.1;
+    private static final double MIN_SHARE = 0.1;
 
     private final LoadSampling sampling;
 
@@ -86,10 +86,10 @@ public final class LoadBalancer implements DistributionStrategy {
     }
 
     private static double share(double load) {
-        return Math.max(LEAST, 1 - Math.round(load * 10) / 10.0);
+        return Math.max(MIN_SHARE, 1 - Math.round(load * 10) / 10.0);
     }
 
-    private record Lot(Member member, double value) {
+    private record ScoredMember(Member member, double value) {
     }
 
     private static Map<ChildKey, List<Member>> draw(Collection<ChildSpec> specs, List<Member> members, int copies,
@@ -100,8 +100,8 @@ public final class LoadBalancer implements DistributionStrategy {
             if (named.size() < copies) {
                 members.stream()
                     .filter((member) -> spec.placement().admits(member) && !named.contains(member))
-                    .map((member) -> new Lot(member, lot(spec.key(), member, share)))
-                    .sorted(Comparator.comparingDouble(Lot::value).thenComparing((lot) -> lot.member().id()))
+                    .map((member) -> new ScoredMember(member, lot(spec.key(), member, share)))
+                    .sorted(Comparator.comparingDouble(ScoredMember::value).thenComparing((lot) -> lot.member().id()))
                     .limit(copies - named.size())
                     .forEach((lot) -> named.add(lot.member()));
             }

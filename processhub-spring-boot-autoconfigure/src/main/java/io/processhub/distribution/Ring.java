@@ -16,8 +16,8 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 
 /**
- * An immutable consistent hash ring. A member's points are derived from its {@link
- * Member#place()}, usually its name, which survives a restart. A restarted member
+ * An immutable consistent hash ring. A member's points are derived from its
+ * {@link Member#place()}, usually its name, which survives a restart. A restarted member
  * therefore gets the same points again.
  */
 final class Ring {

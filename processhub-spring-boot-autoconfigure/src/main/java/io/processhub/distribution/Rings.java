@@ -21,7 +21,7 @@ final class Rings {
 
     private final int virtualNodes;
 
-    private volatile Kept kept = new Kept(List.of(), Map.of());
+    private volatile CachedRings cache = new CachedRings(List.of(), Map.of());
 
     Rings(int virtualNodes) {
         if (virtualNodes < 1 || virtualNodes > 10_000) {
@@ -30,24 +30,24 @@ final class Rings {
         this.virtualNodes = virtualNodes;
     }
 
-    private record Kept(List<Member> members, Map<Map<String, String>, Ring> rings) {
+    private record CachedRings(List<Member> members, Map<Map<String, String>, Ring> rings) {
     }
 
     /** Return the rings of the given members, for use in a single lookup. */
-    Question of(List<Member> members) {
-        Kept last = this.kept;
-        return members.equals(last.members()) ? new Question(last.members(), last.rings())
-                : new Question(List.copyOf(members), Map.of());
+    RingLookup of(List<Member> members) {
+        CachedRings last = this.cache;
+        return members.equals(last.members()) ? new RingLookup(last.members(), last.rings())
+                : new RingLookup(List.copyOf(members), Map.of());
     }
 
     /** The rings of one list of members, built on demand. */
-    final class Question {
+    final class RingLookup {
 
         private final List<Member> members;
 
         private final Map<Map<String, String>, Ring> rings;
 
-        private Question(List<Member> members, Map<Map<String, String>, Ring> rings) {
+        private RingLookup(List<Member> members, Map<Map<String, String>, Ring> rings) {
             this.members = members;
             this.rings = new HashMap<>(rings);
         }
@@ -60,7 +60,7 @@ final class Rings {
         private Ring add(Placement placement) {
             Ring ring = new Ring(this.members.stream().filter(placement::admits).toList(), Rings.this.virtualNodes);
             this.rings.put(placement.labels(), ring);
-            Rings.this.kept = new Kept(this.members, Map.copyOf(this.rings));
+            Rings.this.cache = new CachedRings(this.members, Map.copyOf(this.rings));
             return ring;
         }
 

@@ -46,7 +46,7 @@ public final class JdbcRegistryStore implements RegistryStore {
 
     private final ChildColumns columns;
 
-    private final Set<ChildKey> kept;
+    private final Set<ChildKey> retainedKeys;
 
     private volatile @Nullable Dialect dialect;
 
@@ -55,18 +55,18 @@ public final class JdbcRegistryStore implements RegistryStore {
      * @param database the database to use
      * @param tables the table names
      * @param hubId the ID of the hub
-     * @param kept the children whose rows are retained after they have stopped; these are
-     * the configured children, which would otherwise be started again
+     * @param retainedKeys the children whose rows are retained after they have stopped;
+     * these are the configured children, which would otherwise be started again
      * @param limit the transaction timeout
      */
-    public JdbcRegistryStore(DataSource database, DurableTables tables, String hubId, Set<ChildKey> kept,
+    public JdbcRegistryStore(DataSource database, DurableTables tables, String hubId, Set<ChildKey> retainedKeys,
             Duration limit) {
         this.database = database;
         this.jdbc = new JdbcTemplate(database);
         this.transactions = new TimedTransactions(database, limit);
         this.table = tables.children();
         this.columns = new ChildColumns(hubId);
-        this.kept = Set.copyOf(kept);
+        this.retainedKeys = Set.copyOf(retainedKeys);
     }
 
     @Override
@@ -78,11 +78,11 @@ public final class JdbcRegistryStore implements RegistryStore {
 
     @Override
     public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
-        List<ChildRecord> gone = forgotten.stream().filter((row) -> !this.kept.contains(row.key())).toList();
+        List<ChildRecord> gone = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
         this.transactions.write(() -> {
             replace(bucket, written);
-            batch(ChildColumns.forget(this.table), gone,
-                    (statement, row) -> this.columns.setForgotten(statement, bucket, row));
+            batch(ChildColumns.deleteStatement(this.table), gone,
+                    (statement, row) -> this.columns.setDeleteParameters(statement, bucket, row));
         });
     }
 

@@ -33,9 +33,9 @@ public final class JdbcStates implements DurableStates {
      * The write timeout. It is generous because callers do not wait for a write, unless
      * states are written before they are acknowledged.
      */
-    private static final Duration LONGEST_WRITE = Duration.ofSeconds(30);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BATCH_BYTES = 4 << 20;
 
     private final DataSource database;
 
@@ -62,7 +62,7 @@ public final class JdbcStates implements DurableStates {
         this.database = database;
         this.jdbc = new JdbcTemplate(database);
         this.reads = new TimedTransactions(database, limit);
-        this.writes = new TimedTransactions(database, LONGEST_WRITE);
+        this.writes = new TimedTransactions(database, WRITE_TIMEOUT);
         this.table = tables.states();
         this.hubId = hubId;
     }
@@ -102,7 +102,7 @@ public final class JdbcStates implements DurableStates {
             long bytes = 0;
             for (Map.Entry<ChildKey, StoredState> entry : sorted.entrySet()) {
                 bytes += size(entry.getValue());
-                if (bytes > MOST_BYTES && !batch.isEmpty()) {
+                if (bytes > MAX_BATCH_BYTES && !batch.isEmpty()) {
                     write(statement, batch);
                     batch.clear();
                     bytes = size(entry.getValue());

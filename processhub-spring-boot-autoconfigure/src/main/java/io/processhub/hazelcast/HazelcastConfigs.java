@@ -21,7 +21,7 @@ import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.HazelcastRequirements;
 import io.processhub.internal.hazelcast.ListedMembers;
 import io.processhub.internal.hazelcast.LocalMembers;
-import io.processhub.internal.hazelcast.MemberLog;
+import io.processhub.internal.hazelcast.MemberLogFilter;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.WireFactory;
 import io.processhub.internal.hazelcast.bridge.SteadyClock;
@@ -96,7 +96,7 @@ public final class HazelcastConfigs {
      * @return the same configuration
      */
     public static Config tellAll(Config config) {
-        return MemberLog.tellAll(config);
+        return MemberLogFilter.disable(config);
     }
 
     /**
@@ -174,7 +174,7 @@ public final class HazelcastConfigs {
     public static Config store(Config config, String hubId, DurableStates states, Duration delay) {
         MapConfig map = mapOf(config, statesName(hubId));
         if (!map.getMapStoreConfig().isEnabled()) {
-            ShutdownFlush last = new ShutdownFlush(ShutdownFlush.PATIENCE);
+            ShutdownFlush last = new ShutdownFlush(ShutdownFlush.DEFAULT_TIMEOUT);
             config.addListenerConfig(new ListenerConfig(last));
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
                 .setImplementation(new StateMapStore(states, last))
@@ -193,7 +193,7 @@ public final class HazelcastConfigs {
     private static Config complete(Config config, int backups) {
         SteadyClock.install();
         config.getSerializationConfig().addDataSerializableFactory(WireType.FACTORY_ID, new WireFactory());
-        HazelcastCluster.tellProtocol(config);
+        HazelcastCluster.announceProtocol(config);
         if (config.getProperty(HazelcastRequirements.SHUTDOWN_HOOK) == null) {
             config.setProperty(HazelcastRequirements.SHUTDOWN_HOOK, "false");
         }
@@ -284,7 +284,7 @@ public final class HazelcastConfigs {
     }
 
     private static void quiet(Config config) {
-        MemberLog.quieten(config)
+        MemberLogFilter.enable(config)
             .setProperty("hazelcast.logging.details.enabled", "false")
             .setProperty("hazelcast.phone.home.enabled", "false");
     }

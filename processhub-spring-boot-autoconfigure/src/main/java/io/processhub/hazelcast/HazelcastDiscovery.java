@@ -10,7 +10,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.KubernetesConfig;
 import com.hazelcast.config.properties.PropertyDefinition;
 import com.hazelcast.kubernetes.HazelcastKubernetesDiscoveryStrategyFactory;
-import io.processhub.internal.hazelcast.DirectoryStrategy;
+import io.processhub.internal.hazelcast.DirectoryDiscoveryStrategy;
 import io.processhub.internal.runtime.MemberDirectory;
 
 /**
@@ -32,7 +32,7 @@ public final class HazelcastDiscovery {
      */
     public static Config by(MemberDirectory directory, Config config) {
         join(config).getDiscoveryConfig()
-            .addDiscoveryStrategyConfig(new DiscoveryStrategyConfig(new DirectoryStrategy.Factory(directory)));
+            .addDiscoveryStrategyConfig(new DiscoveryStrategyConfig(new DirectoryDiscoveryStrategy.Factory(directory)));
         // The second property also limits the wait of a member that finds no others.
         // Members that appear later are merged.
         return config.setProperty("hazelcast.discovery.enabled", "true")

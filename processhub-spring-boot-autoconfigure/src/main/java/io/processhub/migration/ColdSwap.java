@@ -1,7 +1,7 @@
 package io.processhub.migration;
 
 import io.processhub.MigrationStrategy;
-import io.processhub.internal.migration.Groups;
+import io.processhub.internal.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} that stops a child on the old member and then starts it on
@@ -36,12 +36,12 @@ public final class ColdSwap implements MigrationStrategy {
 
     @Override
     public int admit(int moving, int waiting) {
-        return Groups.next(this.maxConcurrentMoves, moving, waiting);
+        return MoveBatches.next(this.maxConcurrentMoves, moving, waiting);
     }
 
     @Override
     public int admitLeaving(int moving, int waiting) {
-        return Groups.nextOfLeaving(this.maxConcurrentMoves, moving, waiting);
+        return MoveBatches.nextOfLeaving(this.maxConcurrentMoves, moving, waiting);
     }
 
 }

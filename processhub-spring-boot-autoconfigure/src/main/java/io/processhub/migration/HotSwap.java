@@ -3,7 +3,7 @@ package io.processhub.migration;
 import java.time.Duration;
 
 import io.processhub.MigrationStrategy;
-import io.processhub.internal.migration.Groups;
+import io.processhub.internal.migration.MoveBatches;
 
 /**
  * {@link MigrationStrategy} in which the new owner creates the child's bean before the
@@ -59,12 +59,12 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
 
     @Override
     public int admit(int moving, int waiting) {
-        return Groups.next(this.maxConcurrentMoves, moving, waiting);
+        return MoveBatches.next(this.maxConcurrentMoves, moving, waiting);
     }
 
     @Override
     public int admitLeaving(int moving, int waiting) {
-        return Groups.nextOfLeaving(this.maxConcurrentMoves, moving, waiting);
+        return MoveBatches.nextOfLeaving(this.maxConcurrentMoves, moving, waiting);
     }
 
     @Override

@@ -22,16 +22,16 @@ import io.processhub.PartitionToleranceStrategy;
  */
 public record DatabaseArbiter(Duration outage) implements PartitionToleranceStrategy {
 
-    private static final Duration SHORTEST = Duration.ofSeconds(10);
+    private static final Duration MIN_OUTAGE = Duration.ofSeconds(10);
 
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration MAX_OUTAGE = Duration.ofDays(1);
 
     /**
      * Create a strategy with the given outage tolerance.
      * @throws IllegalArgumentException if {@code outage} is out of range
      */
     public DatabaseArbiter {
-        if (outage.compareTo(SHORTEST) < 0 || outage.compareTo(LONGEST) > 0) {
+        if (outage.compareTo(MIN_OUTAGE) < 0 || outage.compareTo(MAX_OUTAGE) > 0) {
             throw new IllegalArgumentException("outage: " + outage + " (expected: 10 s to 1 day)");
         }
     }

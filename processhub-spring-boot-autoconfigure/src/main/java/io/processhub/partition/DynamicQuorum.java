@@ -28,7 +28,7 @@ import io.processhub.PartitionToleranceStrategy;
  */
 public record DynamicQuorum(int percent, Duration threshold) implements PartitionToleranceStrategy {
 
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration MAX_THRESHOLD = Duration.ofDays(365);
 
     /**
      * Create a strategy with the given settings.
@@ -37,7 +37,7 @@ public record DynamicQuorum(int percent, Duration threshold) implements Partitio
      */
     public DynamicQuorum {
         check(percent >= 1 && percent <= 100, "quorum-size", percent, "1 to 100 percent");
-        check(threshold.isPositive() && threshold.compareTo(LONGEST) <= 0, "threshold-time", threshold,
+        check(threshold.isPositive() && threshold.compareTo(MAX_THRESHOLD) <= 0, "threshold-time", threshold,
                 "more than 0, at most 365 days");
     }
 

@@ -39,7 +39,7 @@ public sealed interface RestartDecision {
         }
         if (reason instanceof ExitReason.Completed && this instanceof Restart) {
             return "its run method returned, and a permanent child is always restarted;"
-            + " set the restart mode to transient if the child may complete";
+                    + " set the restart mode to transient if the child may complete";
         }
         return (reason instanceof ExitReason.Failed failed) ? failed.error() : before;
     }

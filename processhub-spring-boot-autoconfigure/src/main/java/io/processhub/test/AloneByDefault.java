@@ -28,7 +28,7 @@ record AloneByDefault() implements ContextCustomizerFactory, ContextCustomizer {
      */
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-        context.addBeanFactoryPostProcessor(new AloneSettings(context.getEnvironment()));
+        context.addBeanFactoryPostProcessor(new IsolatedHubSettings(context.getEnvironment()));
     }
 
 }

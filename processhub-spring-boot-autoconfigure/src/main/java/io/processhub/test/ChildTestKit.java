@@ -34,7 +34,7 @@ import org.springframework.aop.framework.ProxyFactory;
  */
 public final class ChildTestKit implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Function<ChildContext<@Nullable Object>, ? extends ChildProcess<?>> constructor;
 
@@ -54,7 +54,7 @@ public final class ChildTestKit implements AutoCloseable {
 
     private @Nullable StandaloneChildRunner running;
 
-    private boolean endAsked;
+    private boolean endAwaited;
 
     private ChildTestKit(Function<ChildContext<@Nullable Object>, ? extends ChildProcess<?>> constructor,
             @Nullable Object args) {
@@ -184,14 +184,15 @@ public final class ChildTestKit implements AutoCloseable {
     @SuppressWarnings("unchecked")
     private @Nullable Object run(ChildProcess<?> child, EarlyContext early, ChildContext<?> context) throws Exception {
         this.time.begin();
-        TimedContext timed = new TimedContext((ChildContext<@Nullable Object>) context, this.time, this::kept);
+        TimedContext timed = new TimedContext((ChildContext<@Nullable Object>) context, this.time,
+                this::recordCheckpoint);
         early.begin(timed);
         ((ChildProcess<@Nullable Object>) child).run(timed);
         return null;
     }
 
-    private void kept(Object state) {
-        if (running().keepsStates()) {
+    private void recordCheckpoint(Object state) {
+        if (running().persistsState()) {
             this.states.add(running().copy(state));
         }
     }
@@ -220,7 +221,7 @@ public final class ChildTestKit implements AutoCloseable {
         StandaloneChildRunner started = running();
         boolean resting = await(CompletableFuture.supplyAsync(() -> {
             try {
-                return this.time.pass(duration, PATIENCE);
+                return this.time.pass(duration, TIMEOUT);
             }
             catch (InterruptedException ex) {
                 throw new IllegalStateException(ex);
@@ -268,7 +269,7 @@ public final class ChildTestKit implements AutoCloseable {
      * @throws IllegalStateException if the child has not been started
      */
     public void changeRole(Role role) {
-        await(running().follow(role));
+        await(running().changeRole(role));
     }
 
     /**
@@ -315,13 +316,13 @@ public final class ChildTestKit implements AutoCloseable {
      * @throws AssertionError if the child does not end in time
      */
     public ExitReason awaitEnd() {
-        this.endAsked = true;
+        this.endAwaited = true;
         return await(running().end());
     }
 
     private <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
         try {
-            return answer.get(PATIENCE.multipliedBy(2).toNanos(), TimeUnit.NANOSECONDS);
+            return answer.get(TIMEOUT.multipliedBy(2).toNanos(), TimeUnit.NANOSECONDS);
         }
         catch (TimeoutException ex) {
             throw new AssertionError("timed out waiting for the child to end or respond:\n" + running().stack(), ex);
@@ -342,9 +343,10 @@ public final class ChildTestKit implements AutoCloseable {
      */
     @Override
     public void close() {
-        boolean asked = this.endAsked;
+        boolean asked = this.endAwaited;
         if (this.running != null && stop() instanceof ExitReason.Failed failed && !asked) {
-            throw new AssertionError("the child has failed: " + failed.error() + " (call awaitEnd() if the failure is expected)");
+            throw new AssertionError(
+                    "the child has failed: " + failed.error() + " (call awaitEnd() if the failure is expected)");
         }
     }
 

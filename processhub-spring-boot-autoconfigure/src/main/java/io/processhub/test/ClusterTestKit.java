@@ -39,7 +39,7 @@ public final class ClusterTestKit implements AutoCloseable {
     /**
      * The maximum number of members. Larger clusters slow tests down for little benefit.
      */
-    private static final int MOST = 5;
+    private static final int MAX_MEMBERS = 5;
 
     private static final int PORTS = 10;
 
@@ -103,7 +103,7 @@ public final class ClusterTestKit implements AutoCloseable {
      */
     public ClusterTestKit start(int members) {
         if (members < 0) {
-            throw new IllegalArgumentException("members: " + members + " (expected: from 0 to " + MOST + ")");
+            throw new IllegalArgumentException("members: " + members + " (expected: from 0 to " + MAX_MEMBERS + ")");
         }
         requireRoom(members);
         try {
@@ -145,7 +145,7 @@ public final class ClusterTestKit implements AutoCloseable {
                 .toArray(String[]::new));
         TestMember member = member(context, network);
         this.members.add(member);
-        awaitTogether();
+        awaitConnected();
         await("all members accept children").until(
                 () -> this.members.stream().allMatch((other) -> other.hub().members().stream().allMatch(Member::isUp)));
         return member;
@@ -164,9 +164,9 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private void requireRoom(int more) {
-        if (this.members.size() + more > MOST) {
+        if (this.members.size() + more > MAX_MEMBERS) {
             throw new IllegalArgumentException(
-                    "members: " + (this.members.size() + more) + " (expected: at most " + MOST + ")");
+                    "members: " + (this.members.size() + more) + " (expected: at most " + MAX_MEMBERS + ")");
         }
     }
 
@@ -174,7 +174,7 @@ public final class ClusterTestKit implements AutoCloseable {
         // Isolate a Hazelcast member that the application configures itself, because the
         // kit can reject it only after it has started.
         String cluster = context.getEnvironment().getRequiredProperty("processhub.cluster.name");
-        context.addBeanFactoryPostProcessor((beans) -> AloneHazelcast.addTo(beans, cluster));
+        context.addBeanFactoryPostProcessor((beans) -> IsolatedHazelcast.addTo(beans, cluster));
         context.getBeanFactory().registerSingleton("processHubCuttableNetwork", network);
         context.addBeanFactoryPostProcessor((beans) -> TestRows.isolateArbiter(beans, this.id, () -> this.closing));
         if (context.getEnvironment().containsProperty(MANAGEMENT_PORT)) {
@@ -231,7 +231,7 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private static void end(List<TestMember> members) {
-        SilentDeath.of(members.stream().map((member) -> member.network().member()).toList());
+        QuietTermination.of(members.stream().map((member) -> member.network().member()).toList());
         members.parallelStream().forEach((member) -> member.context().close());
     }
 
@@ -273,12 +273,12 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /** Restore the network and wait as {@link #start} does. */
     public void heal() {
-        this.members.forEach((member) -> member.network().mend());
-        awaitTogether();
+        this.members.forEach((member) -> member.network().restore());
+        awaitConnected();
         awaitVotes();
     }
 
-    private void awaitTogether() {
+    private void awaitConnected() {
         awaitMembers(this.members);
     }
 
@@ -327,7 +327,8 @@ public final class ClusterTestKit implements AutoCloseable {
      * @return the member that runs the child
      */
     public TestMember awaitRunning(String id) {
-        return await("child '" + id + "' runs on exactly one member").until(() -> running(id), (found) -> found.size() == 1)
+        return await("child '" + id + "' runs on exactly one member")
+            .until(() -> running(id), (found) -> found.size() == 1)
             .getFirst();
     }
 

@@ -17,7 +17,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import io.processhub.internal.hazelcast.HazelcastMember;
-import io.processhub.internal.hazelcast.MemberContext;
+import io.processhub.internal.hazelcast.MemberCustomizer;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class CuttableNetwork implements HazelcastMember.Starter, MemberSocketInte
             .get(EndpointQualifier.MEMBER) instanceof ServerSocketEndpointConfig members) {
             members.setSocketInterceptorConfig(asked);
         }
-        HazelcastInstance started = MemberLauncher.start(config, new MemberContext(config), this);
+        HazelcastInstance started = MemberLauncher.start(config, new MemberCustomizer(config), this);
         this.port = MemberNode.of(started).address().getPort();
         this.member = started;
         // A connection may be in progress at the moment of a cut.
@@ -105,7 +105,7 @@ final class CuttableNetwork implements HazelcastMember.Starter, MemberSocketInte
         MemberNode.of(member()).closeConnections(this.cut::contains, "the network is cut");
     }
 
-    void mend() {
+    void restore() {
         this.cut.clear();
     }
 

@@ -40,7 +40,7 @@ public final class TestMember {
         this.partitionTolerance = context.getBeansOfType(HubSettings.class)
             .values()
             .stream()
-            .filter((settings) -> settings.hubId().equals(own.profile().hubId()))
+            .filter((settings) -> settings.hubId().equals(own.configSummary().hubId()))
             .findFirst()
             .orElseThrow()
             .partitionTolerance();

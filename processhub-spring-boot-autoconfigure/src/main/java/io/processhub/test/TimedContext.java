@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param real the context to delegate to
  * @param time the simulated clock
- * @param kept receives each accepted checkpoint
+ * @param onCheckpoint receives each accepted checkpoint
  */
 record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
-        Consumer<Object> kept) implements ChildContext<@Nullable Object> {
+        Consumer<Object> onCheckpoint) implements ChildContext<@Nullable Object> {
 
     @Override
     public ChildKey key() {
@@ -63,7 +63,7 @@ record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
     @Override
     public void checkpoint(Object state) {
         this.real.checkpoint(state);
-        this.kept.accept(state);
+        this.onCheckpoint.accept(state);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Random;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
-import io.processhub.Seeds;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,12 +21,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 class BoundedLoadTest {
 
-    private static final List<ChildSpec> SPECS = Crowd.specs(20_000);
+    private static final List<ChildSpec> SPECS = StubDistributionContext.specs(20_000);
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3, 10, 100 })
     void noMemberOwnsMoreThanATenthAboveTheAverage(int count) {
-        Crowd context = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS);
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(count), 1)
+            .start(new BoundedLoad(), SPECS);
         assertThat(context.shares().values())
             .allSatisfy((share) -> assertThat(share.doubleValue()).isLessThanOrEqualTo(1.1 * SPECS.size() / count));
         assertThat(context.owners()).hasSize(SPECS.size()).allSatisfy((key, owners) -> assertThat(owners).hasSize(1));
@@ -35,7 +36,8 @@ class BoundedLoadTest {
     @ParameterizedTest
     @CsvSource({ "3, 10", "7, 5", "10, 11", "4, 1" })
     void withFewChildrenTheBoundIsTheNextWholeNumberAboveTheAverage(int count, int children) {
-        Crowd context = new Crowd(Crowd.members(count), 1).start(new BoundedLoad(), SPECS.subList(0, children));
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(count), 1)
+            .start(new BoundedLoad(), SPECS.subList(0, children));
         assertThat(Collections.max(context.shares().values()))
             .isLessThanOrEqualTo((long) Math.ceil((double) children / count));
     }
@@ -44,9 +46,10 @@ class BoundedLoadTest {
     @ValueSource(ints = { 1, 2, 3, 9, 30 })
     void joinMovesAtMostFairShareAndOnlyToJoiningMember(int before) {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd context = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(before), 1)
+            .start(strategy, SPECS);
         Map<ChildKey, List<Member>> old = context.owners();
-        List<Member> joined = Crowd.members(before + 1);
+        List<Member> joined = StubDistributionContext.members(before + 1);
         long moved = context.change(strategy, joined);
         assertThat(moved).isBetween(1L, (long) (1.15 * SPECS.size() / (before + 1)));
         Map<Member, Long> shares = context.shares();
@@ -60,9 +63,10 @@ class BoundedLoadTest {
     @ValueSource(ints = { 2, 3, 10, 31 })
     void aLeaveMovesOnlyTheChildrenOfTheLeaver(int before) {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd context = new Crowd(Crowd.members(before), 1).start(strategy, SPECS);
-        long held = context.shares().getOrDefault(Crowd.members(before).getLast(), 0L);
-        assertThat(context.change(strategy, Crowd.members(before - 1))).isEqualTo(held);
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(before), 1)
+            .start(strategy, SPECS);
+        long held = context.shares().getOrDefault(StubDistributionContext.members(before).getLast(), 0L);
+        assertThat(context.change(strategy, StubDistributionContext.members(before - 1))).isEqualTo(held);
         assertThat(Collections.max(context.shares().values()))
             .isLessThanOrEqualTo((long) (1.1 * SPECS.size() / (before - 1)) + 1);
     }
@@ -70,21 +74,22 @@ class BoundedLoadTest {
     @Test
     void laterChildrenFillSpareCapacityAndMoveNoOthers() {
         BoundedLoad strategy = new BoundedLoad();
-        Crowd context = new Crowd(Crowd.members(5), 1).start(strategy, SPECS.subList(0, 5000));
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(5), 1)
+            .start(strategy, SPECS.subList(0, 5000));
         Map<ChildKey, List<Member>> old = context.owners();
         for (int i = 0; i < 50; i++) {
             context.start(strategy, SPECS.subList(5000 + 10 * i, 5010 + 10 * i));
         }
         assertThat(context.owners()).containsAllEntriesOf(old);
         assertThat(Collections.max(context.shares().values())).isLessThanOrEqualTo((long) (1.1 * 5500 / 5));
-        assertThat(context.change(strategy, Crowd.members(5))).isZero();
+        assertThat(context.change(strategy, StubDistributionContext.members(5))).isZero();
     }
 
     @Test
     void weightsDetermineSharesAndBounds() {
-        List<Member> members = List.of(Crowd.member(1, 1, Map.of()), Crowd.member(2, 2, Map.of()),
-                Crowd.member(3, 1, Map.of()));
-        Map<Member, Long> shares = new Crowd(members, 1).start(new BoundedLoad(), SPECS).shares();
+        List<Member> members = List.of(StubDistributionContext.member(1, 1, Map.of()),
+                StubDistributionContext.member(2, 2, Map.of()), StubDistributionContext.member(3, 1, Map.of()));
+        Map<Member, Long> shares = new StubDistributionContext(members, 1).start(new BoundedLoad(), SPECS).shares();
         double quarter = SPECS.size() / 4.0;
         for (Member member : members) {
             assertThat(shares.getOrDefault(member, 0L) / (quarter * member.weight())).isBetween(0.9, 1.1);
@@ -93,23 +98,24 @@ class BoundedLoadTest {
 
     @Test
     void ownersDoNotDependOnEarlierCallsOrInputOrder() {
-        Crowd context = new Crowd(Crowd.members(7), 2);
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(7), 2);
         BoundedLoad reused = new BoundedLoad();
-        reused.owners(SPECS.subList(0, 100), Crowd.members(3), 1);
+        reused.owners(SPECS.subList(0, 100), StubDistributionContext.members(3), 1);
         List<ChildSpec> some = new ArrayList<>(SPECS.subList(0, 5000));
         Map<ChildKey, List<Member>> owners = reused.owners(some, context);
-        List<Member> members = new ArrayList<>(Crowd.members(7));
+        List<Member> members = new ArrayList<>(StubDistributionContext.members(7));
         Random random = new Random(Seeds.one());
         for (int i = 0; i < 3; i++) {
             Collections.shuffle(some, random);
             Collections.shuffle(members, random);
-            assertThat(new BoundedLoad().owners(some, new Crowd(members, 2))).isEqualTo(owners);
+            assertThat(new BoundedLoad().owners(some, new StubDistributionContext(members, 2))).isEqualTo(owners);
         }
     }
 
     @Test
     void copiesAreOnDistinctMembersAndBoundedTogether() {
-        Crowd context = new Crowd(Crowd.members(10), 3).start(new BoundedLoad(), SPECS);
+        StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(10), 3)
+            .start(new BoundedLoad(), SPECS);
         assertThat(context.owners().values())
             .allSatisfy((owners) -> assertThat(new HashSet<>(owners)).hasSize(3).hasSameSizeAs(owners));
         assertThat(Collections.max(context.shares().values())).isLessThanOrEqualTo((long) (1.1 * 60_000 / 10));
@@ -117,9 +123,10 @@ class BoundedLoadTest {
 
     @Test
     void everyMemberIsOwnerWhenThereAreFewerMembersThanCopies() {
-        Crowd two = new Crowd(Crowd.members(2), 5).start(new BoundedLoad(), SPECS.subList(0, 100));
-        assertThat(two.owners().values())
-            .allSatisfy((owners) -> assertThat(owners).containsExactlyInAnyOrderElementsOf(Crowd.members(2)));
+        StubDistributionContext two = new StubDistributionContext(StubDistributionContext.members(2), 5)
+            .start(new BoundedLoad(), SPECS.subList(0, 100));
+        assertThat(two.owners().values()).allSatisfy(
+                (owners) -> assertThat(owners).containsExactlyInAnyOrderElementsOf(StubDistributionContext.members(2)));
         assertThat(new BoundedLoad().owners(SPECS.subList(0, 3), List.of(), 1).values()).hasSize(3)
             .allSatisfy((owners) -> assertThat(owners).isEmpty());
     }

@@ -16,7 +16,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.Seeds;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,8 +54,7 @@ class ConsistentHashingTest {
         ConsistentHashing reused = new ConsistentHashing();
         reused.owners(SPECS, members(9), 1);
         reused.owners(SPECS, members(2), 1);
-        assertThat(reused.owners(SPECS, members(4), 1))
-            .isEqualTo(new ConsistentHashing().owners(SPECS, members(4), 1));
+        assertThat(reused.owners(SPECS, members(4), 1)).isEqualTo(new ConsistentHashing().owners(SPECS, members(4), 1));
     }
 
     @Test

@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class GuidedTest {
 
-    private static final List<Member> MEMBERS = Crowd.members(4);
+    private static final List<Member> MEMBERS = StubDistributionContext.members(4);
 
-    private static final Crowd ONE_COPY = new Crowd(MEMBERS, 1);
+    private static final StubDistributionContext ONE_COPY = new StubDistributionContext(MEMBERS, 1);
 
     private static ChildSpec bound(String id, int... numbers) {
         return ChildSpec.of(id, "worker", null)
@@ -25,18 +25,18 @@ class GuidedTest {
         return ChildSpec.of(id, "worker", null);
     }
 
-    private static String refusal(Guided guided, Crowd context, ChildSpec... specs) {
+    private static String refusal(Guided guided, StubDistributionContext context, ChildSpec... specs) {
         return guided.refusals(List.of(specs), context).getOrDefault(specs[0].key(), "none");
     }
 
     @Test
     void aChildBelongsToTheMembersItIsBoundToAndJoinsMoveNothing() {
         Guided guided = new Guided(false);
-        Crowd context = new Crowd(MEMBERS, 2);
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 2);
         context.start(guided, List.of(bound("a", 3, 1), bound("b", 2, 4)));
         assertThat(context.owners()).isEqualTo(Map.of(ChildKey.of("a"), List.of(MEMBERS.get(0), MEMBERS.get(2)),
                 ChildKey.of("b"), List.of(MEMBERS.get(1), MEMBERS.get(3))));
-        assertThat(context.change(guided, Crowd.members(9))).isZero();
+        assertThat(context.change(guided, StubDistributionContext.members(9))).isZero();
     }
 
     @Test

@@ -18,12 +18,12 @@ import static org.assertj.core.api.Assertions.within;
 
 class LoadBalancerTest {
 
-    private static final List<ChildSpec> SPECS = Crowd.specs(50_000);
+    private static final List<ChildSpec> SPECS = StubDistributionContext.specs(50_000);
 
-    private static final List<Member> MEMBERS = Crowd.members(3);
+    private static final List<Member> MEMBERS = StubDistributionContext.members(3);
 
-    private static Crowd loaded() {
-        Crowd context = new Crowd(MEMBERS, 1);
+    private static StubDistributionContext loaded() {
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 1);
         context.load(MEMBERS.get(0), 0.8);
         context.load(MEMBERS.get(1), 0.4);
         return context;
@@ -31,7 +31,7 @@ class LoadBalancerTest {
 
     @Test
     void newChildrenAreSplitInProportionToSpareCapacity() {
-        Crowd context = loaded().start(new LoadBalancer(), SPECS);
+        StubDistributionContext context = loaded().start(new LoadBalancer(), SPECS);
         double unit = SPECS.size() / 1.8;
         assertThat(context.share(MEMBERS.get(0)) / unit).isCloseTo(0.2, within(0.02));
         assertThat(context.share(MEMBERS.get(1)) / unit).isCloseTo(0.6, within(0.02));
@@ -40,7 +40,7 @@ class LoadBalancerTest {
 
     @Test
     void fullyLoadedMemberRetainsTenthOfItsWeight() {
-        Crowd context = new Crowd(MEMBERS, 1);
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 1);
         context.load(MEMBERS.get(0), 1);
         double share = context.start(new LoadBalancer(), SPECS).shares().getOrDefault(MEMBERS.get(0), 0L);
         assertThat(share / SPECS.size()).isCloseTo(0.1 / 2.1, within(0.01));
@@ -48,9 +48,9 @@ class LoadBalancerTest {
 
     @Test
     void weightsCountToo() {
-        List<Member> members = List.of(Crowd.member(1, 1, Map.of()), Crowd.member(2, 2, Map.of()),
-                Crowd.member(3, 1, Map.of()));
-        Crowd context = new Crowd(members, 1).start(new LoadBalancer(), SPECS);
+        List<Member> members = List.of(StubDistributionContext.member(1, 1, Map.of()),
+                StubDistributionContext.member(2, 2, Map.of()), StubDistributionContext.member(3, 1, Map.of()));
+        StubDistributionContext context = new StubDistributionContext(members, 1).start(new LoadBalancer(), SPECS);
         assertThat(context.share(members.get(1)) / (SPECS.size() / 4.0)).isCloseTo(2, within(0.1));
     }
 
@@ -59,7 +59,7 @@ class LoadBalancerTest {
         Map<ChildKey, List<Member>> mine = new LoadBalancer().owners(SPECS, loaded());
         assertThat(new LoadBalancer().owners(SPECS.subList(7, 90), loaded()))
             .allSatisfy((key, owners) -> assertThat(owners).isEqualTo(mine.get(key)));
-        Crowd other = loaded();
+        StubDistributionContext other = loaded();
         other.load(MEMBERS.get(1), 0.3);
         long different = new LoadBalancer().owners(SPECS, other)
             .entrySet()
@@ -72,15 +72,15 @@ class LoadBalancerTest {
     @Test
     void runningChildrenDoNotMoveOnJoin() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd context = loaded().start(strategy, SPECS);
+        StubDistributionContext context = loaded().start(strategy, SPECS);
         context.load(MEMBERS.get(0), 0.1);
-        assertThat(context.change(strategy, Crowd.members(5))).isZero();
+        assertThat(context.change(strategy, StubDistributionContext.members(5))).isZero();
     }
 
     @Test
     void aLeaveMovesTheChildrenOfTheLeaverOnly() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd context = loaded().start(strategy, SPECS);
+        StubDistributionContext context = loaded().start(strategy, SPECS);
         long held = context.share(MEMBERS.get(2));
         assertThat(context.change(strategy, MEMBERS.subList(0, 2))).isEqualTo(held);
         assertThat(context.owners().values()).allSatisfy((owners) -> assertThat(owners).hasSize(1));
@@ -89,17 +89,18 @@ class LoadBalancerTest {
     @Test
     void joinMovesShareToJoiningMemberIfEnabled() {
         LoadBalancer strategy = new LoadBalancer(LoadBalancer.DEFAULT_SAMPLING, true);
-        Crowd context = new Crowd(MEMBERS, 1).start(strategy, SPECS);
-        assertThat(context.change(strategy, Crowd.members(4))).isBetween(SPECS.size() / 5L,
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 1).start(strategy, SPECS);
+        assertThat(context.change(strategy, StubDistributionContext.members(4))).isBetween(SPECS.size() / 5L,
                 (long) (1.15 * SPECS.size() / 4));
-        Member joiner = Crowd.members(4).getLast();
+        Member joiner = StubDistributionContext.members(4).getLast();
         assertThat(context.share(joiner)).isGreaterThan(SPECS.size() / 5L);
     }
 
     @Test
     void copiesAreOnDistinctMembersAndStayTogetherWithTheirHolders() {
         LoadBalancer strategy = new LoadBalancer();
-        Crowd context = new Crowd(MEMBERS, 2).start(strategy, SPECS.subList(0, 1000));
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 2).start(strategy,
+                SPECS.subList(0, 1000));
         assertThat(context.owners().values())
             .allSatisfy((owners) -> assertThat(owners).doesNotHaveDuplicates().hasSize(2));
         Map<ChildKey, List<Member>> before = context.owners();

@@ -15,16 +15,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests that the built-in strategies that select members respect required labels. */
 class RequiredLabelsTest {
 
-    private static final List<Member> MEMBERS = List.of(Crowd.member(1, 1, Map.of("zone", "a", "disk", "ssd")),
-            Crowd.member(2, 1, Map.of("zone", "b")), Crowd.member(3, 1, Map.of("zone", "a")),
-            Crowd.member(4, 1, Map.of()));
+    private static final List<Member> MEMBERS = List.of(
+            StubDistributionContext.member(1, 1, Map.of("zone", "a", "disk", "ssd")),
+            StubDistributionContext.member(2, 1, Map.of("zone", "b")),
+            StubDistributionContext.member(3, 1, Map.of("zone", "a")), StubDistributionContext.member(4, 1, Map.of()));
 
     static Stream<DistributionStrategy> strategies() {
         return Stream.of(new ConsistentHashing(), new BoundedLoad(), new LoadBalancer());
     }
 
     private static List<ChildSpec> specs(int count, Map<String, String> labels) {
-        return Crowd.specs(count).stream().map((spec) -> {
+        return StubDistributionContext.specs(count).stream().map((spec) -> {
             ChildSpec required = spec;
             for (Map.Entry<String, String> label : labels.entrySet()) {
                 required = required.requireLabel(label.getKey(), label.getValue());
@@ -36,18 +37,20 @@ class RequiredLabelsTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void childrenGoOnlyToMembersWithTheLabelsTheyRequire(DistributionStrategy strategy) {
-        Crowd context = new Crowd(MEMBERS, 1).start(strategy, specs(1000, Map.of("zone", "a")));
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 1).start(strategy,
+                specs(1000, Map.of("zone", "a")));
         assertThat(context.share(MEMBERS.get(0))).isPositive();
         assertThat(context.share(MEMBERS.get(2))).isPositive();
         assertThat(context.share(MEMBERS.get(0)) + context.share(MEMBERS.get(2))).isEqualTo(1000);
-        Crowd both = new Crowd(MEMBERS, 1).start(strategy, specs(100, Map.of("zone", "a", "disk", "ssd")));
+        StubDistributionContext both = new StubDistributionContext(MEMBERS, 1).start(strategy,
+                specs(100, Map.of("zone", "a", "disk", "ssd")));
         assertThat(both.share(MEMBERS.get(0))).isEqualTo(100);
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     void startIsRejectedIfNoMemberHasRequiredLabels(DistributionStrategy strategy) {
-        Crowd context = new Crowd(MEMBERS, 1);
+        StubDistributionContext context = new StubDistributionContext(MEMBERS, 1);
         List<ChildSpec> nowhere = specs(1, Map.of("zone", "c"));
         assertThat(strategy.refusals(nowhere, context).values()).containsExactly("no member has the labels {zone=c}");
         assertThat(strategy.owners(nowhere, context).values()).containsExactly(List.of());
@@ -57,8 +60,8 @@ class RequiredLabelsTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void boundChildIsRejectedRatherThanRunElsewhere(DistributionStrategy strategy) {
-        ChildSpec bound = Crowd.specs(1).getFirst().boundTo(List.of("127.0.0.1:5701"));
-        assertThat(strategy.refusals(List.of(bound), new Crowd(MEMBERS, 1)).values())
+        ChildSpec bound = StubDistributionContext.specs(1).getFirst().boundTo(List.of("127.0.0.1:5701"));
+        assertThat(strategy.refusals(List.of(bound), new StubDistributionContext(MEMBERS, 1)).values())
             .containsExactly("bound to [127.0.0.1:5701], which the distribution strategy does not support"
                     + " (expected: the guided strategy)");
     }

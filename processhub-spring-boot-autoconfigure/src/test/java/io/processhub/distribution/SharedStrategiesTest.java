@@ -34,9 +34,10 @@ class SharedStrategiesTest {
                 LoadBalancer::new);
     }
 
-    private static Crowd context(int count) {
-        return new Crowd(IntStream.rangeClosed(1, count)
-            .mapToObj((number) -> Crowd.member(number, 1, Map.of("zone", (number % 2 == 0) ? "a" : "b")))
+    private static StubDistributionContext context(int count) {
+        return new StubDistributionContext(IntStream.rangeClosed(1, count)
+            .mapToObj((number) -> StubDistributionContext.member(number, 1,
+                    Map.of("zone", (number % 2 == 0) ? "a" : "b")))
             .toList(), 1);
     }
 
@@ -46,14 +47,15 @@ class SharedStrategiesTest {
         DistributionStrategy shared = kind.get();
         try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
             List<CompletableFuture<Void>> callers = IntStream.range(2, 6)
-                .mapToObj((count) -> CompletableFuture.runAsync(() -> callRepeatedly(shared, kind.get(), context(count)),
-                        threads))
+                .mapToObj((count) -> CompletableFuture
+                    .runAsync(() -> callRepeatedly(shared, kind.get(), context(count)), threads))
                 .toList();
             callers.forEach(CompletableFuture::join);
         }
     }
 
-    private static void callRepeatedly(DistributionStrategy shared, DistributionStrategy own, Crowd context) {
+    private static void callRepeatedly(DistributionStrategy shared, DistributionStrategy own,
+            StubDistributionContext context) {
         Map<ChildKey, List<Member>> expected = own.owners(SPECS, context);
         for (int i = 0; i < 500; i++) {
             assertThat(shared.owners(SPECS, context)).isEqualTo(expected);

@@ -32,7 +32,7 @@ final class DeploymentTypes {
     }
 
     /** Return the schema violations of a value, each with its path. */
-    List<String> faults(String type, JsonNode value) {
+    List<String> violations(String type, JsonNode value) {
         List<String> faults = new ArrayList<>();
         check(type, value, type, faults);
         return faults;

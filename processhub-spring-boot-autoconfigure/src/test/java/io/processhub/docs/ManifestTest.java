@@ -28,8 +28,9 @@ class ManifestTest {
     void allFieldsMatchSchema() {
         DeploymentTypes types = new DeploymentTypes();
         assertThat(this.manifests).isNotEmpty()
-            .allSatisfy((manifest) -> assertThat(types.faults(manifest.path("kind").asString(), manifest)).isEmpty());
-        assertThat(types.faults("Compose", DeploymentTest.documents("compose.yaml").getFirst())).isEmpty();
+            .allSatisfy(
+                    (manifest) -> assertThat(types.violations(manifest.path("kind").asString(), manifest)).isEmpty());
+        assertThat(types.violations("Compose", DeploymentTest.documents("compose.yaml").getFirst())).isEmpty();
     }
 
     @Test
@@ -40,7 +41,7 @@ class ManifestTest {
                             {"apiVersion": "v1", "kind": "Service",
                              "spec": {"publishNotReadyAdresses": true, "ports": [{"name": "http", "port": "80"}, {"name": "members"}]}}
                             """);
-        assertThat(new DeploymentTypes().faults("Service", wrong)).containsExactly(
+        assertThat(new DeploymentTypes().violations("Service", wrong)).containsExactly(
                 "Service.spec.publishNotReadyAdresses: unknown",
                 "Service.spec.ports[0].port: \"80\" (expected: number)", "Service.spec.ports[1].port: missing");
     }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Named;
 
 /**
  * A fenced code block in a document.
+ *
  * @param place the document and line number
  * @param language the language after the opening fence
  * @param text the content of the block

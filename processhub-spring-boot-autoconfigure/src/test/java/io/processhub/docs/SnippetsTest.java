@@ -36,7 +36,7 @@ class SnippetsTest {
     private static List<String> sources() {
         try (Stream<Path> files = Files.walk(Snippet.ROOT, 20)) {
             return files.filter((file) -> file.toString().matches(".*/src/(main|test)/java/.*\\.java"))
-                .map((file) -> essence(Snippet.read(file)))
+                .map((file) -> normalize(Snippet.read(file)))
                 .toList();
         }
         catch (IOException ex) {
@@ -44,7 +44,7 @@ class SnippetsTest {
         }
     }
 
-    private static String essence(String code) {
+    private static String normalize(String code) {
         return COMMENT_OR_SPACE.matcher(code).replaceAll("");
     }
 
@@ -55,7 +55,7 @@ class SnippetsTest {
     @ParameterizedTest
     @MethodSource("code")
     void snippetIsPartOfSourceFile(Snippet snippet) {
-        List<String> parts = LEFT_OUT.splitAsStream(snippet.text()).map(SnippetsTest::essence).toList();
+        List<String> parts = LEFT_OUT.splitAsStream(snippet.text()).map(SnippetsTest::normalize).toList();
         assertThat(SOURCES).as("a source file that contains: %s", snippet.text())
             .anyMatch((source) -> contains(source, parts));
     }

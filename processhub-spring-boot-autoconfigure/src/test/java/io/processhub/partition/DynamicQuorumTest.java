@@ -46,7 +46,7 @@ class DynamicQuorumTest {
 
     @Test
     void eightyPercentOfTenMembersToleratesLossOfTwo() {
-        Attendance members = new Attendance(new DynamicQuorum(80, Duration.ofSeconds(3600)), 6);
+        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, Duration.ofSeconds(3600)), 6);
         assertThat(members.hasQuorum()).isTrue();
         assertThat(members.joins(4).hasQuorum()).isTrue();
         assertThat(members.loses(1).hasQuorum()).isTrue();
@@ -56,7 +56,7 @@ class DynamicQuorumTest {
 
     @Test
     void lostMembersCountUntilThresholdElapses() {
-        Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(3);
+        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(3);
         assertThat(members.waits(THRESHOLD.minusMillis(1)).hasQuorum()).isFalse();
         assertThat(members.waits(Duration.ofMillis(1)).hasQuorum()).isTrue();
         assertThat(members.required()).isEqualTo(6);
@@ -64,7 +64,7 @@ class DynamicQuorumTest {
 
     @Test
     void lostMembersExpireIndividually() {
-        Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(2);
+        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(2);
         assertThat(members.waits(Duration.ofSeconds(20)).loses(1).hasQuorum()).isFalse();
         assertThat(members.waits(Duration.ofSeconds(10)).members()).isEqualTo(8);
         assertThat(members.hasQuorum()).isTrue();
@@ -72,14 +72,14 @@ class DynamicQuorumTest {
 
     @Test
     void drainedMembersDoNotCount() {
-        Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10);
+        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10);
         assertThat(members.drains(9).hasQuorum()).isTrue();
         assertThat(members.required()).isEqualTo(1);
     }
 
     @Test
     void joiningMembersDoNotReplaceLostOnes() {
-        Attendance members = new Attendance(new DynamicQuorum(80, THRESHOLD), 10).loses(3).joins(3);
+        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(3).joins(3);
         assertThat(members.members()).isEqualTo(13);
         assertThat(members.hasQuorum()).isFalse();
     }

@@ -46,13 +46,13 @@ class MajorityQuorumTest {
 
     @Test
     void membersStartingApartEachHaveQuorumUnlessInitialSizeIsSet() {
-        assertThat(new Attendance(this.tracking, 1).hasQuorum()).isTrue();
-        assertThat(new Attendance(new MajorityQuorum(2, true), 1).hasQuorum()).isFalse();
+        assertThat(new MembershipTimeline(this.tracking, 1).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(new MajorityQuorum(2, true), 1).hasQuorum()).isFalse();
     }
 
     @Test
     void quorumGrowsOnJoinsAndDoesNotShrinkOnLosses() {
-        Attendance members = new Attendance(this.tracking, 6);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, 6);
         assertThat(members.required()).isEqualTo(4);
         assertThat(members.joins(4).required()).isEqualTo(6);
         assertThat(members.loses(1).hasQuorum()).isTrue();
@@ -64,7 +64,7 @@ class MajorityQuorumTest {
 
     @Test
     void singleMemberHasQuorumButOneOfTwoDoesNot() {
-        Attendance members = new Attendance(this.tracking, 1);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, 1);
         assertThat(members.hasQuorum()).isTrue();
         assertThat(members.joins(1).required()).isEqualTo(2);
         assertThat(members.loses(1).hasQuorum()).isFalse();
@@ -72,7 +72,7 @@ class MajorityQuorumTest {
 
     @Test
     void joiningMemberReplacesLostOne() {
-        Attendance members = new Attendance(this.tracking, 3).loses(2);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, 3).loses(2);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.joins(1).hasQuorum()).isTrue();
         assertThat(members.members()).isEqualTo(3);
@@ -80,7 +80,7 @@ class MajorityQuorumTest {
 
     @Test
     void aDrainedMemberDoesNotCount() {
-        Attendance members = new Attendance(this.tracking, 10).drains(9);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, 10).drains(9);
         assertThat(members.required()).isEqualTo(1);
         assertThat(members.hasQuorum()).isTrue();
     }
@@ -88,32 +88,32 @@ class MajorityQuorumTest {
     @Test
     void withoutTrackingClusterSizeIsFixed() {
         MajorityQuorum ofThree = new MajorityQuorum(3, false);
-        assertThat(new Attendance(ofThree, 1).hasQuorum()).isFalse();
-        assertThat(new Attendance(ofThree, 2).hasQuorum()).isTrue();
-        assertThat(new Attendance(ofThree, 5).hasQuorum()).isTrue();
-        assertThat(new Attendance(ofThree, 5).loses(3).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(ofThree, 1).hasQuorum()).isFalse();
+        assertThat(new MembershipTimeline(ofThree, 2).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(ofThree, 5).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(ofThree, 5).loses(3).hasQuorum()).isTrue();
     }
 
     @Test
     void withTrackingTwoOfFiveMembersHaveNoQuorum() {
-        Attendance members = new Attendance(this.tracking, 1).joins(2).joins(2);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, 1).joins(2).joins(2);
         assertThat(members.loses(2).hasQuorum()).isTrue();
         assertThat(members.loses(1).hasQuorum()).isFalse();
     }
 
     @Test
     void initialSizeAppliesUntilMoreMembersJoin() {
-        assertThat(new Attendance(new MajorityQuorum(5, true), 1).hasQuorum()).isFalse();
-        assertThat(new Attendance(new MajorityQuorum(5, true), 3).hasQuorum()).isTrue();
-        assertThat(new Attendance(new MajorityQuorum(3, true), 2).hasQuorum()).isTrue();
-        assertThat(new Attendance(new MajorityQuorum(3, true), 6).required()).isEqualTo(4);
+        assertThat(new MembershipTimeline(new MajorityQuorum(5, true), 1).hasQuorum()).isFalse();
+        assertThat(new MembershipTimeline(new MajorityQuorum(5, true), 3).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(new MajorityQuorum(3, true), 2).hasQuorum()).isTrue();
+        assertThat(new MembershipTimeline(new MajorityQuorum(3, true), 6).required()).isEqualTo(4);
     }
 
     @ParameterizedTest(name = "{0} members")
     @ValueSource(ints = { 1, 2, 3, 4, 5, 6 })
     void exactlyTheQuorumIsEnoughAndOneLessIsNot(int size) {
         int quorum = this.tracking.quorum(size);
-        Attendance members = new Attendance(this.tracking, size).loses(size - quorum);
+        MembershipTimeline members = new MembershipTimeline(this.tracking, size).loses(size - quorum);
         assertThat(members.hasQuorum()).isTrue();
         assertThat(members.loses(1).hasQuorum()).isFalse();
     }

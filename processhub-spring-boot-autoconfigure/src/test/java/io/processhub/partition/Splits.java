@@ -20,7 +20,7 @@ final class Splits {
         int all = sides.stream().mapToInt(Splits::size).sum();
         List<String> winners = new ArrayList<>();
         for (String side : sides) {
-            Attendance seen = new Attendance(strategy, all).loses(all - size(side));
+            MembershipTimeline seen = new MembershipTimeline(strategy, all).loses(all - size(side));
             if (seen.hasQuorum()) {
                 winners.add(side);
             }

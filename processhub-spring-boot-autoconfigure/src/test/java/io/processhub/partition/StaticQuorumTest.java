@@ -40,7 +40,7 @@ class StaticQuorumTest {
 
     @Test
     void quorumFollowsMemberCountAsMembersJoinAndDrain() {
-        Attendance members = new Attendance(new StaticQuorum(7, true), 6);
+        MembershipTimeline members = new MembershipTimeline(new StaticQuorum(7, true), 6);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.joins(2).hasQuorum()).isTrue();
         assertThat(members.drains(1).hasQuorum()).isTrue();
@@ -49,7 +49,7 @@ class StaticQuorumTest {
 
     @Test
     void lostMembersDoNotCountTowardQuorum() {
-        Attendance members = new Attendance(new StaticQuorum(3, false), 5).loses(3);
+        MembershipTimeline members = new MembershipTimeline(new StaticQuorum(3, false), 5).loses(3);
         assertThat(members.hasQuorum()).isFalse();
         assertThat(members.members()).isEqualTo(5);
         assertThat(members.waits(Duration.ofSeconds(30)).members()).isEqualTo(2);

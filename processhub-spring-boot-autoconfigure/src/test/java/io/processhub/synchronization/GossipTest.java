@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.Seeds;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +37,7 @@ class GossipTest {
     @ValueSource(ints = { 4, 5, 10, 1000 })
     void threeDistinctRecipientsAreChosen(int others) {
         List<Member> members = members(others);
-        Seeds.play(100, (seed) -> {
+        Seeds.run(100, (seed) -> {
             for (long signed : new long[] { seed, -1 - seed }) {
                 List<Member> chosen = this.gossip.recipients(members, signed);
                 assertThat(new HashSet<>(chosen)).hasSize(3).isSubsetOf(members);

@@ -5,6 +5,7 @@ import java.util.Scanner;
 
 import io.processhub.ChildRecord;
 import io.processhub.ProcessHubTemplate;
+
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -17,7 +18,7 @@ import org.springframework.context.annotation.Import;
  */
 @SpringBootConfiguration
 @EnableAutoConfiguration
-@Import(Guest.class)
+@Import(SleepingChild.class)
 class LiveApplication {
 
     public static void main(String[] args) {

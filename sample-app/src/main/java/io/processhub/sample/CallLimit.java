@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+
 import org.springframework.stereotype.Component;
 
 /**
@@ -23,59 +24,59 @@ import org.springframework.stereotype.Component;
 final class CallLimit implements MeterBinder {
 
     /** Number of monitors per second that may run their first check immediately. */
-    private static final int PROMPT = 200;
+    private static final int IMMEDIATE_STARTS_PER_SECOND = 200;
 
-    private final int most;
+    private final int maxConcurrent;
 
-    private final Semaphore turns;
+    private final Semaphore permits;
 
     /**
      * Queued checks. They hold no threads, because every monitor of this member can end
      * up here when the monitored servers are slow.
      */
-    private final Queue<Consumer<Turn>> waiting = new LinkedBlockingQueue<>();
+    private final Queue<Consumer<Permit>> waiting = new LinkedBlockingQueue<>();
 
     private long second;
 
     private int started;
 
     CallLimit(SampleProperties properties) {
-        this.most = properties.callsAtOnce();
-        this.turns = new Semaphore(this.most);
+        this.maxConcurrent = properties.callsAtOnce();
+        this.permits = new Semaphore(this.maxConcurrent);
     }
 
     /**
      * Permission to run one check. Released when the check's thread ends, if not before.
      */
-    interface Turn {
+    interface Permit {
 
         void end();
 
     }
 
     /** Queue a check, which runs on a new virtual thread when a permit is available. */
-    void submit(Consumer<Turn> call) {
+    void submit(Consumer<Permit> call) {
         this.waiting.add(call);
         startNext();
     }
 
     private void startNext() {
-        while (!this.waiting.isEmpty() && this.turns.tryAcquire()) {
-            Consumer<Turn> call = this.waiting.poll();
+        while (!this.waiting.isEmpty() && this.permits.tryAcquire()) {
+            Consumer<Permit> call = this.waiting.poll();
             if (call == null) {
-                this.turns.release();
+                this.permits.release();
             }
             else {
-                Thread.ofVirtual().name("call").start(() -> make(call));
+                Thread.ofVirtual().name("call").start(() -> runCall(call));
             }
         }
     }
 
-    private void make(Consumer<Turn> call) {
+    private void runCall(Consumer<Permit> call) {
         AtomicBoolean ended = new AtomicBoolean();
-        Turn turn = () -> {
+        Permit turn = () -> {
             if (ended.compareAndSet(false, true)) {
-                this.turns.release();
+                this.permits.release();
                 startNext();
             }
         };
@@ -92,17 +93,17 @@ final class CallLimit implements MeterBinder {
      * most get a random offset within their interval, which spreads out their later
      * checks as well.
      */
-    synchronized Duration delayOfFirst(Duration interval) {
+    synchronized Duration initialDelay(Duration interval) {
         long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         this.started = (now == this.second) ? this.started + 1 : 1;
         this.second = now;
-        return (this.started <= PROMPT) ? Duration.ZERO
+        return (this.started <= IMMEDIATE_STARTS_PER_SECOND) ? Duration.ZERO
                 : Duration.ofNanos(ThreadLocalRandom.current().nextLong(interval.toNanos()));
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("sample.calls", () -> this.most - this.turns.availablePermits()).register(registry);
+        Gauge.builder("sample.calls", () -> this.maxConcurrent - this.permits.availablePermits()).register(registry);
         Gauge.builder("sample.calls.waiting", this.waiting::size).register(registry);
     }
 

@@ -14,14 +14,14 @@ import java.util.StringJoiner;
  */
 final class CallLog {
 
-    private static final CallResult ABOVE_THE_FIRST = new CallResult(Instant.EPOCH, 200, 0, null);
+    private static final CallResult BASELINE = new CallResult(Instant.EPOCH, 200, 0, null);
 
     private CallLog() {
     }
 
     static String write(List<CallResult> results) {
         StringJoiner log = new StringJoiner("\n");
-        CallResult above = ABOVE_THE_FIRST;
+        CallResult above = BASELINE;
         for (CallResult result : results) {
             String line = (result.time().toEpochMilli() - above.time().toEpochMilli()) + " " + result.millis();
             if (result.status() != above.status() || !Objects.equals(result.error(), above.error())) {
@@ -36,7 +36,7 @@ final class CallLog {
 
     static List<CallResult> read(String log) {
         List<CallResult> results = new ArrayList<>();
-        log.lines().forEach((line) -> results.add(read(line, results.isEmpty() ? ABOVE_THE_FIRST : results.getLast())));
+        log.lines().forEach((line) -> results.add(read(line, results.isEmpty() ? BASELINE : results.getLast())));
         return List.copyOf(results);
     }
 

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public record CallResult(Instant time, int status, long millis, @Nullable String error) {
 
     /** Errors are truncated because they may quote server output of any length. */
-    static final int LONGEST_ERROR = 200;
+    static final int MAX_ERROR_LENGTH = 200;
 
     static String shortened(String error) {
-        return (error.codePointCount(0, error.length()) <= LONGEST_ERROR) ? error
-                : error.substring(0, error.offsetByCodePoints(0, LONGEST_ERROR));
+        return (error.codePointCount(0, error.length()) <= MAX_ERROR_LENGTH) ? error
+                : error.substring(0, error.offsetByCodePoints(0, MAX_ERROR_LENGTH));
     }
 
     boolean isUp() {

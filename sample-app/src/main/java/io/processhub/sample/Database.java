@@ -3,6 +3,7 @@ package io.processhub.sample;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -17,13 +18,13 @@ import org.springframework.context.annotation.Configuration;
 class Database {
 
     /** How long a monitor waits for a connection before it skips storing a result. */
-    private static final long MOST_WAITED = 5000;
+    private static final long CONNECTION_TIMEOUT_MILLIS = 5000;
 
     @Bean
     DataSource resultDatabase(SampleProperties properties) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(properties.database());
-        pool.setConnectionTimeout(MOST_WAITED);
+        pool.setConnectionTimeout(CONNECTION_TIMEOUT_MILLIS);
         return pool;
     }
 

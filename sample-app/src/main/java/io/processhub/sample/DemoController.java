@@ -33,7 +33,8 @@ final class DemoController {
     @GetMapping("/flaky")
     ResponseEntity<String> flaky() {
         boolean fails = ThreadLocalRandom.current().nextInt(4) == 0;
-        return fails ? ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body("unavailable") : ResponseEntity.ok("ok");
+        return fails ? ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE).body("unavailable")
+                : ResponseEntity.ok("ok");
     }
 
 }

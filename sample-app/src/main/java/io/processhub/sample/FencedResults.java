@@ -6,6 +6,7 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -32,7 +33,7 @@ final class FencedResults {
             insert into monitor_result (child, epoch, called_at, status, millis, error)
             values (:child, :epoch, :time, :status, :millis, :error)""";
 
-    private static final int LONGEST_ERROR = 2000;
+    private static final int MAX_ERROR_LENGTH = 2000;
 
     private final JdbcClient jdbc;
 
@@ -80,7 +81,7 @@ final class FencedResults {
     }
 
     private static @Nullable String shortened(@Nullable String error) {
-        return (error != null && error.length() > LONGEST_ERROR) ? error.substring(0, LONGEST_ERROR) : error;
+        return (error != null && error.length() > MAX_ERROR_LENGTH) ? error.substring(0, MAX_ERROR_LENGTH) : error;
     }
 
 }

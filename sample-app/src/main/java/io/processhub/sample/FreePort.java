@@ -48,7 +48,7 @@ final class FreePort implements ApplicationContextInitializer<ConfigurableApplic
             }
         }
         throw new IllegalStateException("No free HTTP port between " + FIRST + " and " + LAST + " on " + address
-        + ". Choose another port with --server.port=<port>.");
+                + ". Choose another port with --server.port=<port>.");
     }
 
     @SuppressWarnings("resource") // the caller closes the socket

@@ -21,7 +21,7 @@ public record History(String log, long calls, long up, boolean paused) {
 
     public static final History NONE = new History("", 0, 0, false);
 
-    static final int LONGEST = 20;
+    static final int MAX_RESULTS = 20;
 
     /**
      * Deserialize a history. Checkpoints that earlier versions stored in a database have
@@ -39,7 +39,7 @@ public record History(String log, long calls, long up, boolean paused) {
     }
 
     private static String log(Stream<CallResult> results) {
-        return CallLog.write(results.limit(LONGEST).toList());
+        return CallLog.write(results.limit(MAX_RESULTS).toList());
     }
 
     /** Return a copy with the given result added. */

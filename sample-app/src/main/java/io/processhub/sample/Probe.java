@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildContext;
 import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
@@ -50,7 +51,7 @@ final class Probe implements AutoCloseable {
      * Schedule a check. After the delay, it waits for a permit and then runs on its own
      * thread.
      */
-    Future<?> later(Duration delay, Consumer<CallLimit.Turn> call) {
+    Future<?> schedule(Duration delay, Consumer<CallLimit.Permit> call) {
         return this.timer.schedule(() -> this.limit.submit(call), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -59,8 +60,8 @@ final class Probe implements AutoCloseable {
         this.timer.shutdownNow();
     }
 
-    Duration delayOfFirst(Duration interval) {
-        return this.limit.delayOfFirst(interval);
+    Duration initialDelay(Duration interval) {
+        return this.limit.initialDelay(interval);
     }
 
     /**
@@ -100,7 +101,7 @@ final class Probe implements AutoCloseable {
         int status = 0;
         String error = null;
         try {
-            status = answer(request);
+            status = awaitStatus(request);
         }
         catch (IOException ex) {
             error = ex.getMessage();
@@ -112,7 +113,7 @@ final class Probe implements AutoCloseable {
      * Wait for the complete response, discard its body and return its status. The
      * request's own timeout is not used because it only covers the response headers.
      */
-    private int answer(HttpRequest request) throws IOException, InterruptedException {
+    private int awaitStatus(HttpRequest request) throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<Void>> answer = this.client.sendAsync(request, BodyHandlers.discarding());
         try {
             return answer.get(this.timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();

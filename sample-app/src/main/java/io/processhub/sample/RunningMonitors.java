@@ -11,6 +11,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.dao.DataAccessException;
 import org.springframework.stereotype.Component;
@@ -55,7 +56,8 @@ public final class RunningMonitors {
     private void store(FencedResults results, ChildKey monitor, long epoch, CallResult result) {
         try {
             if (!results.store(monitor, epoch, result)) {
-                log.info("The database rejected a result of monitor {} (epoch {}) because it has a newer epoch.", monitor, epoch);
+                log.info("The database rejected a result of monitor {} (epoch {}) because it has a newer epoch.",
+                        monitor, epoch);
             }
             if (this.failing.compareAndSet(true, false)) {
                 log.info("Results are being stored in the database again.");
@@ -81,7 +83,7 @@ public final class RunningMonitors {
      * Return the histories of the given monitors by ID, omitting monitors that are not
      * running on this member.
      */
-    public Map<String, History> found(List<String> monitors) {
+    public Map<String, History> histories(List<String> monitors) {
         Map<String, History> found = new HashMap<>();
         monitors.forEach((id) -> find(ChildKey.of(id)).ifPresent((history) -> found.put(id, history)));
         return found;

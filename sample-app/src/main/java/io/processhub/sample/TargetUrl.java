@@ -35,8 +35,9 @@ final class TargetUrl {
         }
         URI uri = parse(String.valueOf(url));
         if (uri.getRawUserInfo() != null || String.valueOf(uri.getRawAuthority()).contains("@")) {
-            throw new IllegalArgumentException("url: contains credentials, which all users of this application could read"
-                    + " (expected: no user name or password)");
+            throw new IllegalArgumentException(
+                    "url: contains credentials, which all users of this application could read"
+                            + " (expected: no user name or password)");
         }
         if (!isCallable(uri)) {
             throw new IllegalArgumentException(

@@ -13,6 +13,7 @@ import io.processhub.HubProcess;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.format.annotation.DurationFormat.Style;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
@@ -28,7 +29,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     static final String TYPE = "uptime-monitor";
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration ROLE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Probe probe;
 
@@ -91,7 +92,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             this.calling = null;
         }
         this.running.add(child.key(), this);
-        callIn(this.probe.delayOfFirst(child.args().interval()));
+        scheduleCall(this.probe.initialDelay(child.args().interval()));
     }
 
     /**
@@ -103,7 +104,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         Thread last;
         synchronized (this) {
             this.stopped = true;
-            callInsteadIn(Duration.ZERO);
+            rescheduleCall(Duration.ZERO);
             last = this.calling;
         }
         if (last != null) {
@@ -115,18 +116,18 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         }
     }
 
-    private synchronized void callIn(Duration delay) {
+    private synchronized void scheduleCall(Duration delay) {
         if (!this.stopped) {
             int number = ++this.latest;
             long due = System.nanoTime() + delay.toNanos();
-            this.next = this.probe.later(delay, (turn) -> callIfLatest(number, due, turn));
+            this.next = this.probe.schedule(delay, (turn) -> callIfLatest(number, due, turn));
         }
     }
 
     /** Reschedule the next check, unless it is already due. */
-    private synchronized void callInsteadIn(Duration delay) {
+    private synchronized void rescheduleCall(Duration delay) {
         if (this.next != null && this.next.cancel(false)) {
-            callIn(delay);
+            scheduleCall(delay);
         }
     }
 
@@ -134,14 +135,14 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
      * Mark a check as running if it is the most recently scheduled one and no other check
      * is running. A cancelled check may still fire if it was due when it was cancelled.
      */
-    private synchronized boolean begins(int number) {
+    private synchronized boolean tryBeginCall(int number) {
         boolean begins = !this.stopped && number == this.latest && this.calling == null;
         this.calling = begins ? Thread.currentThread() : this.calling;
         return begins;
     }
 
-    private void callIfLatest(int number, long due, CallLimit.Turn turn) {
-        if (!begins(number)) {
+    private void callIfLatest(int number, long due, CallLimit.Permit turn) {
+        if (!tryBeginCall(number)) {
             return;
         }
         try {
@@ -150,13 +151,13 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             boolean active = child.role() == Role.ACTIVE;
             if (active && !exportState().paused()) {
                 call(child, turn);
-                keep(child, System.nanoTime());
+                checkpointIfDue(child, System.nanoTime());
             }
             this.calling = null;
             // A standby polls its role in case it misses the notification of a change.
-            Duration pause = (active || interval.compareTo(LOOK) < 0) ? interval : LOOK;
+            Duration pause = (active || interval.compareTo(ROLE_POLL_INTERVAL) < 0) ? interval : ROLE_POLL_INTERVAL;
             Duration left = pause.minusNanos(System.nanoTime() - due);
-            callIn(left.isPositive() ? left : Duration.ZERO);
+            scheduleCall(left.isPositive() ? left : Duration.ZERO);
         }
         catch (InterruptedException ex) {
             // The monitor is stopping.
@@ -167,7 +168,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         }
     }
 
-    private void call(ChildContext<Args> child, CallLimit.Turn turn) throws InterruptedException {
+    private void call(ChildContext<Args> child, CallLimit.Permit turn) throws InterruptedException {
         CallResult result = this.probe.call(child);
         // Release the permit first, so that a database outage does not delay other
         // monitors.
@@ -185,7 +186,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     public void onRole(Role role) {
         ChildContext<Args> child = this.context;
         if (child != null) {
-            callInsteadIn(this.probe.delayOfFirst(child.args().interval()));
+            rescheduleCall(this.probe.initialDelay(child.args().interval()));
         }
     }
 
@@ -201,7 +202,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private void pause(boolean on) {
         change((known) -> known.paused(on));
-        callInsteadIn(Duration.ZERO);
+        rescheduleCall(Duration.ZERO);
         Objects.requireNonNull(this.context).checkpoint(exportState());
     }
 
@@ -213,7 +214,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
      * Checkpoint the results at most once per checkpoint interval. A crash may therefore
      * lose a few results.
      */
-    private void keep(ChildContext<Args> child, long now) {
+    private void checkpointIfDue(ChildContext<Args> child, long now) {
         if (now - this.nextCheckpoint >= 0) {
             child.checkpoint(exportState());
             this.nextCheckpoint = now + this.checkpointInterval;
@@ -245,13 +246,13 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
      */
     public record Args(String url, Duration interval) {
 
-        static final Duration SHORTEST = Duration.ofMillis(100);
+        static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-        static final Duration LONGEST = Duration.ofDays(1);
+        static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
         public Args {
             TargetUrl.require(url);
-            if (interval == null || interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
+            if (interval == null || interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
                 throw new IllegalArgumentException("interval: "
                         + ((interval != null) ? DurationFormatterUtils.print(interval, Style.COMPOSITE) : null)
                         + " (expected: from 100ms to 1d)");

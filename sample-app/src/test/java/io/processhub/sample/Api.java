@@ -28,7 +28,7 @@ record Api(String base) {
      * An HTTP response. Absent headers are empty, and {@code body()} returns a missing
      * node if the response is not JSON.
      */
-    record Answer(int status, String type, String location, String stale, String text) {
+    record Response(int status, String type, String location, String stale, String text) {
 
         JsonNode body() {
             return this.type.contains("json") ? JSON.readTree(this.text) : JSON.missingNode();
@@ -45,33 +45,33 @@ record Api(String base) {
 
     }
 
-    Answer get(String path) {
+    Response get(String path) {
         return send(request(path).GET());
     }
 
-    Answer delete(String path) {
+    Response delete(String path) {
         return send(request(path).DELETE());
     }
 
-    Answer postJson(String body) {
+    Response postJson(String body) {
         return post("/monitors", "application/json", body);
     }
 
-    Answer postCsv(String body) {
+    Response postCsv(String body) {
         return post("/monitors/import", "text/csv", body);
     }
 
-    Answer post(String path, String type, String body) {
+    Response post(String path, String type, String body) {
         return post(path, type, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    Answer post(String path, String type, byte[] body) {
+    Response post(String path, String type, byte[] body) {
         return send(request(path).header("Content-Type", type).POST(BodyPublishers.ofByteArray(body)));
     }
 
     /** Return all monitors, following the pagination. */
     Stream<JsonNode> monitors() {
-        Answer page = get("/monitors?limit=1000");
+        Response page = get("/monitors?limit=1000");
         Stream<JsonNode> rows = page.list("monitors");
         while (page.body().path("next").isString()) {
             page = get("/monitors?limit=1000&after=" + page.body().path("next").asString());
@@ -84,11 +84,11 @@ record Api(String base) {
         return HttpRequest.newBuilder(URI.create(this.base + path)).timeout(Duration.ofSeconds(30));
     }
 
-    private static Answer send(HttpRequest.Builder request) {
+    private static Response send(HttpRequest.Builder request) {
         try {
             HttpResponse<String> response = CLIENT.send(request.build(), BodyHandlers.ofString());
             HttpHeaders headers = response.headers();
-            return new Answer(response.statusCode(), headers.firstValue("Content-Type").orElse(""),
+            return new Response(response.statusCode(), headers.firstValue("Content-Type").orElse(""),
                     headers.firstValue("Location").orElse(""), headers.firstValue(StaleLookups.HEADER).orElse(""),
                     response.body());
         }

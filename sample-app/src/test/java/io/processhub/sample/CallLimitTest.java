@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class CallLimitTest {
@@ -60,7 +60,7 @@ class CallLimitTest {
     @Test
     void firstCallsOfManyAreSpreadOverTheInterval() {
         Duration interval = Duration.ofHours(1);
-        List<Duration> late = Stream.generate(() -> this.limit.delayOfFirst(interval))
+        List<Duration> late = Stream.generate(() -> this.limit.initialDelay(interval))
             .limit(2000)
             .filter(Duration::isPositive)
             .toList();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 import tools.jackson.databind.json.JsonMapper;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A headless Chromium with a temporary profile. */
@@ -71,7 +71,8 @@ final class Chromium implements AutoCloseable {
     private String port() throws IOException {
         Path file = this.profile.resolve("DevToolsActivePort");
         await().until(() -> !this.process.isAlive() || Files.exists(file) && !Files.readAllLines(file).isEmpty());
-        assertThat(file).as("Chromium has started; log:%n%s", Files.readString(this.profile.resolve("chromium.log"))).exists();
+        assertThat(file).as("Chromium has started; log:%n%s", Files.readString(this.profile.resolve("chromium.log")))
+            .exists();
         return Files.readAllLines(file).getFirst();
     }
 

@@ -85,9 +85,9 @@ class ClusterIT {
     void concurrentStartsOfSameIdsRunOnceAndReportTheHolder() throws Exception {
         try (Scenario scenario = new Scenario("race", "100 ids started through three members at the same moment")) {
             List<Node> nodes = scenario.cluster.start(3);
-            List<Api.Answer> answers = atOnce(nodes.stream().map((node) -> starting(scenario, node)).toList());
+            List<Api.Response> answers = atOnce(nodes.stream().map((node) -> starting(scenario, node)).toList());
             List<JsonNode> outcomes = answers.stream().flatMap((answer) -> answer.list("outcomes")).toList();
-            assertThat(answers).extracting(Api.Answer::status).containsAnyOf(409).isSubsetOf(201, 409);
+            assertThat(answers).extracting(Api.Response::status).containsAnyOf(409).isSubsetOf(201, 409);
             scenario.figures.add("started through each", answers.stream().map(ClusterIT::started).toList());
             assertThat(outcomes).hasSize(300).filteredOn(ClusterIT::isStarted).hasSize(100);
             scenario.expectMonitors(100);
@@ -98,8 +98,7 @@ class ClusterIT {
         }
     }
 
-    private static void assertReportsAreAvailableUntilOwnerStopsResponding(Scenario scenario)
-            throws Exception {
+    private static void assertReportsAreAvailableUntilOwnerStopsResponding(Scenario scenario) throws Exception {
         Node asked = scenario.cluster.nodes().getFirst();
         Node owner = scenario.cluster.nodes().getLast();
         assertThat(scenario.settled().keySet())
@@ -109,7 +108,7 @@ class ClusterIT {
         problem(asked.api().get("/monitors/" + id), 503, "monitor '" + id + "' runs on " + owner.id());
     }
 
-    private static Callable<Api.Answer> starting(Scenario scenario, Node node) {
+    private static Callable<Api.Response> starting(Scenario scenario, Node node) {
         String body = IntStream.range(0, 100)
             .mapToObj((i) -> String.format("{\"id\":\"site-%d\",\"url\":\"%s\",\"interval\":\"1s\"}", i,
                     scenario.target.url("/")))
@@ -129,7 +128,7 @@ class ClusterIT {
         }
     }
 
-    private static long started(Api.Answer answer) {
+    private static long started(Api.Response answer) {
         return answer.list("outcomes").filter(ClusterIT::isStarted).count();
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -119,7 +119,7 @@ class DiscoveryIT {
     private static List<Reached> reached(List<Node> nodes) {
         return IntStream.range(0, 100).mapToObj((i) -> {
             String monitor = "m" + i % MONITORS;
-            Api.Answer answer = nodes.get(i % nodes.size()).api().get("/monitors/" + monitor + "/owner");
+            Api.Response answer = nodes.get(i % nodes.size()).api().get("/monitors/" + monitor + "/owner");
             return new Reached(monitor, answer.body().path("member").asString("status " + answer.status()));
         }).toList();
     }

@@ -10,9 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.processhub.ProcessHubTemplate;
-import io.processhub.sample.Api.Answer;
+import io.processhub.sample.Api.Response;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
 import org.springframework.beans.factory.annotation.Autowired;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,7 +62,7 @@ class DocumentedCommandsTest extends OneMemberTest {
         this.api.postJson(json("demo-ok", "1h"));
         assertThat(commands(document)).allSatisfy((command) -> {
             // This cluster has one member, and a larger cluster size would be rejected.
-            Answer answer = run(
+            Response answer = run(
                     command.replace(MEMBER, hub.localMember().name()).replace("\"members\": 2", "\"members\": 1"));
             assertThat(answer).as(command)
                 .matches(
@@ -69,14 +70,14 @@ class DocumentedCommandsTest extends OneMemberTest {
                                 || given.detail().contains("is already on member") && command.contains("/move"),
                         "succeeds, or there is no other member to move to");
             if (command.contains("/drain")) {
-                Patience.await().until(() -> !hub.isAlive());
+                AwaitDefaults.await().until(() -> !hub.isAlive());
                 hub.stopHub().join();
                 hub.startHub().join();
             }
         });
     }
 
-    private Answer run(String command) {
+    private Response run(String command) {
         String path = "";
         String method = "GET";
         String type = "";

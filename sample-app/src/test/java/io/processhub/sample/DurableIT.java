@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Kills all members of a cluster at once and then starts new ones. */
@@ -72,10 +72,11 @@ class DurableIT {
                         "--processhub.durability.initialize-schema=always")) {
             List<Node> nodes = cluster.start(2);
             StateIT.startMonitors(nodes.getFirst(), target);
-            Map<String, StateIT.Known> known = StateIT.knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateIT.StateSnapshot> known = StateIT.knownAfterCalls(target, nodes.getFirst());
             JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url));
-            known.forEach((monitor, before) -> await().untilAsserted(
-                    () -> assertThat(checkpointedCalls(jdbc, monitor)).as(monitor).isGreaterThanOrEqualTo(before.calls())));
+            known.forEach((monitor, before) -> await()
+                .untilAsserted(() -> assertThat(checkpointedCalls(jdbc, monitor)).as(monitor)
+                    .isGreaterThanOrEqualTo(before.calls())));
             killAll(nodes);
             List<Node> again = cluster.start(2);
             StateIT.assertKnown(again.getFirst(), known);

@@ -21,7 +21,7 @@ record Fault(String title, Script script, Traits traits) {
     /** Injects the fault. */
     interface Script {
 
-        void play(Trial trial) throws Exception;
+        void run(Trial trial) throws Exception;
 
     }
 

@@ -132,7 +132,7 @@ final class FaultCluster implements AutoCloseable {
     }
 
     /** Return the places of the live members, oldest first. */
-    List<Integer> eldestFirst() {
+    List<Integer> oldestFirst() {
         Map<String, Integer> places = living().entrySet()
             .stream()
             .collect(Collectors.toMap((entry) -> entry.getValue().id(), Map.Entry::getKey));
@@ -195,7 +195,7 @@ final class FaultCluster implements AutoCloseable {
      * monitor is about to move. Voters are added one at a time, so the check must wait
      * for all of them: with only four voters, two are not a majority.
      */
-    boolean isWhole() {
+    boolean isHealthy() {
         Calls calls = recentCalls();
         return living().size() == SIZE && calls.children().equals(this.monitors)
                 && calls.byChild()

@@ -12,8 +12,9 @@ import org.h2.tools.Server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arbiter database. Members reach it over the control network, which only {@link
- * #hide} affects. Uses H2 in this JVM unless another database is specified, as in {@code
+ * The arbiter database. Members reach it over the control network, which only
+ * {@link #hide} affects. Uses H2 in this JVM unless another database is specified, as in
+ * {@code
  * -Dfaults.database=jdbc:postgresql://HOST:5432/postgres}. The placeholder {@code HOST}
  * is replaced with this machine's address.
  */

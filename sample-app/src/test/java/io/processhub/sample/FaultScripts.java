@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.processhub.sample.Fault.Script;
-import io.processhub.sample.Links.Refusal;
-import io.processhub.sample.Links.Way;
+import io.processhub.sample.Links.BlockMode;
+import io.processhub.sample.Links.Route;
 
 import static org.awaitility.Awaitility.await;
 
@@ -77,7 +77,7 @@ final class FaultScripts {
         return (trial) -> {
             Random random = new Random(1);
             starveAll(trial, random, Duration.ofSeconds(3));
-            trial.split(Refusal.DROP, groups);
+            trial.split(BlockMode.DROP, groups);
             starveAll(trial, random, split);
             trial.heal();
             starveAll(trial, random, merge);
@@ -108,23 +108,23 @@ final class FaultScripts {
     }
 
     /** Partition the cluster until the first group runs every monitor. */
-    static Script split(Refusal refusal, List<Integer> more, List<Integer> fewer) {
+    static Script split(BlockMode refusal, List<Integer> more, List<Integer> fewer) {
         return (trial) -> {
             trial.split(refusal, List.of(more, fewer));
             trial.awaitTakeover(more);
             trial.noteSilence(fewer);
-            trial.assertRefused(fewer);
+            trial.assertRejected(fewer);
             trial.heal();
         };
     }
 
     /** Partition a cluster of two until one member runs every monitor. */
-    static Script part(Refusal refusal) {
+    static Script part(BlockMode refusal) {
         return (trial) -> {
             trial.split(refusal, List.of(List.of(0), List.of(1)));
             int winner = trial.awaitWinner(ALL);
             trial.noteSilence(except(List.of(winner)));
-            trial.assertRefused(except(List.of(winner)));
+            trial.assertRejected(except(List.of(winner)));
             trial.heal();
         };
     }
@@ -141,22 +141,22 @@ final class FaultScripts {
     /** Partition the cluster so that no group has a majority. */
     static Script shatter(Duration time, List<List<Integer>> groups) {
         return (trial) -> {
-            trial.split(Refusal.DROP, groups);
+            trial.split(BlockMode.DROP, groups);
             Trial.hold(time);
             trial.noteSilence(ALL);
-            trial.assertRefused(ALL);
+            trial.assertRejected(ALL);
             trial.heal();
         };
     }
 
     /** Block a member's outgoing packets until the other members run every monitor. */
-    static Script mute(Refusal refusal, int age) {
-        return oneWay(refusal, age, Way::oneWay);
+    static Script mute(BlockMode refusal, int age) {
+        return oneWay(refusal, age, Route::oneWay);
     }
 
     /** Block a member's incoming packets until the other members run every monitor. */
-    static Script deafen(Refusal refusal, int age) {
-        return oneWay(refusal, age, (one, others) -> Way.oneWay(others, one));
+    static Script deafen(BlockMode refusal, int age) {
+        return oneWay(refusal, age, (one, others) -> Route.oneWay(others, one));
     }
 
     /**
@@ -167,10 +167,10 @@ final class FaultScripts {
     static Script strand(int age, Duration time) {
         List<Integer> one = List.of(age);
         return (trial) -> {
-            trial.split(Refusal.DROP, List.of(one, except(List.of(0, age))));
+            trial.split(BlockMode.DROP, List.of(one, except(List.of(0, age))));
             trial.awaitTakeover(except(one));
             trial.noteSilence(one);
-            trial.assertRefused(one);
+            trial.assertRejected(one);
             trial.holdUntil(time);
             trial.heal();
         };
@@ -178,17 +178,17 @@ final class FaultScripts {
 
     private interface Direction {
 
-        Set<Way> ways(Collection<Integer> one, Collection<Integer> others);
+        Set<Route> ways(Collection<Integer> one, Collection<Integer> others);
 
     }
 
-    private static Script oneWay(Refusal refusal, int age, Direction direction) {
+    private static Script oneWay(BlockMode refusal, int age, Direction direction) {
         List<Integer> one = List.of(age);
         return (trial) -> {
             trial.cut(refusal, direction.ways(trial.places(one), trial.places(except(one))));
             trial.awaitTakeover(except(one));
             trial.noteSilence(one);
-            trial.assertRefused(one);
+            trial.assertRejected(one);
             trial.heal();
         };
     }
@@ -197,7 +197,7 @@ final class FaultScripts {
     static Script flap(int times, Duration cut, Duration open, List<List<Integer>> groups) {
         return (trial) -> {
             for (int i = 0; i < times; i++) {
-                trial.split(Refusal.DROP, groups);
+                trial.split(BlockMode.DROP, groups);
                 Trial.hold(cut);
                 // Separated sides contact each other only periodically, so wait for a
                 // dropped packet.

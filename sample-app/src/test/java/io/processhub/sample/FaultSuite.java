@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.processhub.sample.Links.Refusal;
+import io.processhub.sample.Links.BlockMode;
 
 import static io.processhub.sample.FaultScripts.ALL;
 import static io.processhub.sample.FaultScripts.deafen;
@@ -32,7 +32,7 @@ final class FaultSuite {
      * Takeover limit if the oldest member is lost: the others must first agree on a
      * successor.
      */
-    private static final Duration ELDEST_LOST = Duration.ofSeconds(5 + 1 + 2 + 5);
+    private static final Duration OLDEST_LOST = Duration.ofSeconds(5 + 1 + 2 + 5);
 
     static final String DIVERGENCE = "divergence";
 
@@ -73,11 +73,11 @@ final class FaultSuite {
     private static List<Fault> ofTwo() {
         return List.of(Fault.of("kill -9 of the older", kill(0)).takenOverWithin(Duration.ofSeconds(2)),
                 Fault.of("kill -9 of the younger", kill(1)).takenOverWithin(Duration.ofSeconds(2)),
-                Fault.of("1|1, dropping", part(Refusal.DROP)).split(),
-                Fault.of("1|1, rejecting", part(Refusal.REJECT)).split(),
+                Fault.of("1|1, dropping", part(BlockMode.DROP)).split(),
+                Fault.of("1|1, rejecting", part(BlockMode.REJECT)).split(),
                 Fault.of("SIGSTOP of the older for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
-                    .takenOverWithin(ELDEST_LOST),
+                    .takenOverWithin(OLDEST_LOST),
                 Fault.of("no database for 60 s", hideDatabase(Duration.ofSeconds(60))).harmless());
     }
 
@@ -96,8 +96,7 @@ final class FaultSuite {
                     .brief(),
                 Fault.of("rolling restart without delays", restart(ALL.stream().map(List::of).toList())),
                 Fault.of("SIGTERM of two at once, then both restarted", restart(List.of(List.of(1, 3)))),
-                Fault.of("SIGTERM of three at once, then all restarted",
-                        restart(List.of(List.of(0, 2, 4)))),
+                Fault.of("SIGTERM of three at once, then all restarted", restart(List.of(List.of(0, 2, 4)))),
                 Fault.of("SIGTERM of all five, all restarted at once", restart(List.of(ALL))));
     }
 
@@ -108,7 +107,7 @@ final class FaultSuite {
                 Fault.of("SIGSTOP of one for " + freeze.toSeconds() + " s", freeze(2, freeze)).stopping(freeze).brief(),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
-                    .takenOverWithin(ELDEST_LOST),
+                    .takenOverWithin(OLDEST_LOST),
                 Fault.of(pauses + " pauses of 2 s, one member at a time", pauses(pauses, Duration.ofSeconds(2)))
                     .stopping(Duration.ofSeconds(2))
                     .harmless()
@@ -124,11 +123,13 @@ final class FaultSuite {
         return List.of(
                 Fault
                     .of("3|2, the oldest with the three, dropping",
-                            split(Refusal.DROP, List.of(0, 1, 2), List.of(3, 4)))
+                            split(BlockMode.DROP, List.of(0, 1, 2), List.of(3, 4)))
                     .split()
                     .brief(),
-                Fault.of("3|2, the oldest with the two, dropping", split(Refusal.DROP, List.of(2, 3, 4), List.of(0, 1)))
-                    .takenOverWithin(ELDEST_LOST)
+                Fault
+                    .of("3|2, the oldest with the two, dropping",
+                            split(BlockMode.DROP, List.of(2, 3, 4), List.of(0, 1)))
+                    .takenOverWithin(OLDEST_LOST)
                     .split()
                     .brief(),
                 Fault
@@ -137,29 +138,28 @@ final class FaultSuite {
                                     List.of(List.of(0, 1, 2), List.of(3, 4))))
                     .stopping(Duration.ofSeconds(8))
                     .split(),
-                Fault.of("4|1, dropping", split(Refusal.DROP, four, List.of(4))).split(),
-                Fault.of("4|1, rejecting", split(Refusal.REJECT, four, List.of(4))).split(),
+                Fault.of("4|1, dropping", split(BlockMode.DROP, four, List.of(4))).split(),
+                Fault.of("4|1, rejecting", split(BlockMode.REJECT, four, List.of(4))).split(),
                 Fault
                     .of("2|2|1, dropping",
                             shatter(Duration.ofSeconds(10), List.of(List.of(0, 1), List.of(2, 3), List.of(4))))
                     .split(),
                 Fault.of("one reaches only the oldest for 40 s, dropping", strand(4, Duration.ofSeconds(40))),
-                Fault.of("inbound traffic of one blocked, dropping", deafen(Refusal.DROP, 4)).split(),
-                Fault.of("inbound traffic of one blocked, rejecting", deafen(Refusal.REJECT, 4)).split(),
-                Fault.of("outbound traffic of one blocked, dropping", mute(Refusal.DROP, 4)).split(),
-                Fault.of("outbound traffic of one blocked, rejecting", mute(Refusal.REJECT, 4)).split());
+                Fault.of("inbound traffic of one blocked, dropping", deafen(BlockMode.DROP, 4)).split(),
+                Fault.of("inbound traffic of one blocked, rejecting", deafen(BlockMode.REJECT, 4)).split(),
+                Fault.of("outbound traffic of one blocked, dropping", mute(BlockMode.DROP, 4)).split(),
+                Fault.of("outbound traffic of one blocked, rejecting", mute(BlockMode.REJECT, 4)).split());
     }
 
     private static List<Fault> links() {
         Duration time = Duration.ofSeconds(15);
         return List.of(
                 Fault.of("a bridge for 15 s: two halves, the oldest sees both",
-                        disturb(time, (trial) -> trial.split(Refusal.DROP, List.of(List.of(1, 2), List.of(3, 4))))),
+                        disturb(time, (trial) -> trial.split(BlockMode.DROP, List.of(List.of(1, 2), List.of(3, 4))))),
                 Fault.of("flapping 3|2: six times cut for 2 s and open for 1 s",
                         flap(6, Duration.ofSeconds(2), Duration.ofSeconds(1),
                                 List.of(List.of(0, 1, 2), List.of(3, 4)))),
-                Fault.of("20% packet loss for 15 s",
-                        disturb(time, (trial) -> trial.cluster.links.lose(20))),
+                Fault.of("20% packet loss for 15 s", disturb(time, (trial) -> trial.cluster.links.lose(20))),
                 Fault.of("slow links for 15 s: 200 ms, or 128 kbit/s where the kernel has no netem",
                         disturb(time, (trial) -> trial.cluster.links.slow())));
     }

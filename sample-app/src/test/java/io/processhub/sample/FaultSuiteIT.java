@@ -69,8 +69,8 @@ class FaultSuiteIT {
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("trials")
     void monitorsNeverOverlapAndAllRecover(String strategy, Fault fault) throws Exception {
-        FaultCluster whole = whole(strategy);
-        FaultReport report = play(whole, strategy, fault);
+        FaultCluster whole = healthyCluster(strategy);
+        FaultReport report = runScenario(whole, strategy, fault);
         write(report.row(), StandardOpenOption.APPEND);
         System.out.print(report.details());
         SoftAssertions softly = new SoftAssertions();
@@ -90,10 +90,10 @@ class FaultSuiteIT {
     /**
      * Run a scenario. If it aborts, discard the cluster, because its state is unknown.
      */
-    private static FaultReport play(FaultCluster whole, String strategy, Fault fault) throws Exception {
+    private static FaultReport runScenario(FaultCluster whole, String strategy, Fault fault) throws Exception {
         try {
             Trial trial = new Trial(whole);
-            fault.script().play(trial);
+            fault.script().run(trial);
             return trial.end(strategy, fault);
         }
         catch (Exception | Error ex) {
@@ -138,20 +138,20 @@ class FaultSuiteIT {
      * Return a healthy cluster for the strategy, starting one on first use or after a
      * failure.
      */
-    private static FaultCluster whole(String strategy) throws IOException {
+    private static FaultCluster healthyCluster(String strategy) throws IOException {
         FaultCluster current = cluster;
         if (current != null && clusterStrategy.equals(strategy)) {
             return current;
         }
         stop();
-        FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy, Refusals.HEALTH_DETAILS,
-                "--logging.level.com.hazelcast=info",
+        FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy,
+                NoQuorumAssertions.HEALTH_DETAILS, "--logging.level.com.hazelcast=info",
                 "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;
         try {
             started.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
-            Patience.await().ignoreExceptions().until(started::isWhole);
+            AwaitDefaults.await().ignoreExceptions().until(started::isHealthy);
         }
         catch (RuntimeException | Error ex) {
             stop();

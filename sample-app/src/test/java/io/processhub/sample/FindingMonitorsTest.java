@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,10 +39,10 @@ class FindingMonitorsTest extends OneMemberTest {
     @Test
     void listContinuesAfterPreviousPage() {
         this.api.postJson(many(5));
-        Api.Answer first = this.api.get("/monitors?limit=2");
+        Api.Response first = this.api.get("/monitors?limit=2");
         assertThat(idsOf(first)).containsExactly("m1", "m2");
         assertThat(first.body().path("next").asString()).isEqualTo("m2");
-        Api.Answer last = this.api.get("/monitors?limit=3&after=m2");
+        Api.Response last = this.api.get("/monitors?limit=3&after=m2");
         assertThat(idsOf(last)).containsExactly("m3", "m4", "m5");
         assertThat(last.body().path("next").isNull()).isTrue();
     }
@@ -107,7 +107,7 @@ class FindingMonitorsTest extends OneMemberTest {
     @ParameterizedTest
     @ValueSource(strings = { "EUR/USD", "Büro Köln", "東京", "a\\b", "50% off", "a;b?c#d&e+f" })
     void everyRouteAcceptsIdsWithSpecialCharacters(String id) {
-        Api.Answer started = this.api.postJson(json(id.replace("\\", "\\\\"), "1s"));
+        Api.Response started = this.api.postJson(json(id.replace("\\", "\\\\"), "1s"));
         assertThat(started.status()).as(started.text()).isEqualTo(201);
         String path = started.location();
         assertThat(this.api.get(path).body().at("/monitor/id").asString()).isEqualTo(id);
@@ -130,14 +130,15 @@ class FindingMonitorsTest extends OneMemberTest {
         long resumed = System.nanoTime();
         assertThat(this.api.post("/monitors/a/resume", "application/json", "").status()).isEqualTo(204);
         await().until(() -> this.target.callsAfter(resumed).children().contains("a"));
-        problem(this.api.post("/monitors/nobody/pause", "application/json", ""), 404, "Monitor 'nobody' does not exist");
+        problem(this.api.post("/monitors/nobody/pause", "application/json", ""), 404,
+                "Monitor 'nobody' does not exist");
     }
 
     @Test
     void pageCanIncludeResults() {
         this.api.postJson(many(3));
         await().untilAsserted(() -> {
-            Api.Answer page = this.api.get("/monitors?with=results&limit=2");
+            Api.Response page = this.api.get("/monitors?with=results&limit=2");
             assertThat(page.body().path("next").asString()).isEqualTo("m2");
             assertThat(page.list("monitors")).hasSize(2)
                 .allSatisfy((report) -> assertThat(report.path("uptime").asDouble()).isEqualTo(1));
@@ -173,7 +174,7 @@ class FindingMonitorsTest extends OneMemberTest {
             .collect(Collectors.joining(",", "[", "]"));
     }
 
-    private static List<String> idsOf(Api.Answer page) {
+    private static List<String> idsOf(Api.Response page) {
         return page.list("monitors").map((monitor) -> monitor.path("id").asString()).toList();
     }
 

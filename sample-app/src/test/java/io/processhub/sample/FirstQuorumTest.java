@@ -3,6 +3,7 @@ package io.processhub.sample;
 import java.io.IOException;
 
 import org.junit.jupiter.api.Test;
+
 import org.springframework.test.context.TestPropertySource;
 
 import static io.processhub.sample.StartingMonitorsTest.problem;
@@ -18,7 +19,7 @@ class FirstQuorumTest extends OneMemberTest {
 
     @Test
     void startsThatTimeOutReportEachOutcome() {
-        Api.Answer answer = this.api.postJson(json("late", "1s"));
+        Api.Response answer = this.api.postJson(json("late", "1s"));
         problem(answer, 503, "child 'late': no quorum, 1 of the 2 voting members");
         assertThat(answer.list("outcomes")).singleElement()
             .satisfies((outcome) -> assertThat(outcome.path("outcome").asString()).isEqualTo("no-quorum"));

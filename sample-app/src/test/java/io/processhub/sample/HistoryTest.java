@@ -41,10 +41,10 @@ class HistoryTest {
         History history = IntStream.rangeClosed(1, 100)
             .mapToObj((i) -> (i == 1) ? new CallResult(Instant.EPOCH, 503, 1, null) : at(i))
             .reduce(History.NONE, History::with, History::with);
-        assertThat(history.results()).hasSize(History.LONGEST).startsWith(at(100), at(99));
+        assertThat(history.results()).hasSize(History.MAX_RESULTS).startsWith(at(100), at(99));
         assertThat(history.calls()).isEqualTo(100);
         assertThat(history.up()).isEqualTo(99);
-        assertThat(history.with(of(at(200))).results()).hasSize(History.LONGEST).startsWith(at(200), at(100));
+        assertThat(history.with(of(at(200))).results()).hasSize(History.MAX_RESULTS).startsWith(at(200), at(100));
     }
 
     @Test
@@ -68,7 +68,7 @@ class HistoryTest {
             down = down.with(failed(second, CallResult.shortened("Invalid status line: " + "x".repeat(100_000))));
         }
         assertThat(JSON.writeValueAsBytes(up)).hasSizeLessThan(300);
-        assertThat(JSON.writeValueAsBytes(down)).hasSizeLessThan(300 + CallResult.LONGEST_ERROR);
+        assertThat(JSON.writeValueAsBytes(down)).hasSizeLessThan(300 + CallResult.MAX_ERROR_LENGTH);
     }
 
     @Test

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
-import io.processhub.sample.Links.Refusal;
+import io.processhub.sample.Links.BlockMode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -61,7 +61,7 @@ class IncidentIT {
                 FaultCluster cluster = new FaultCluster(net, "majority-quorum", "--processhub.restart.max-restarts=2",
                         "--spring.main.sources=" + OrderImport.class.getName())) {
             cluster.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
-            awaitWhole(cluster);
+            awaitHealthy(cluster);
             Trial trial = new Trial(cluster);
             kill(trial);
             split(trial);
@@ -92,21 +92,21 @@ class IncidentIT {
         begin("start of a replacement member");
         trial.replace(List.of(2));
         awaitLine(trial, "Member " + id(trial, 2) + " joined");
-        awaitWhole(trial.cluster);
+        awaitHealthy(trial.cluster);
     }
 
     private void split(Trial trial) throws Exception {
         List<String> fewer = List.of(id(trial, 3), id(trial, 4));
         Set<String> its = callsOf(trial, fewer);
         begin("network partition that isolates " + fewer);
-        trial.split(Refusal.DROP, List.of(List.of(0, 1, 2), List.of(3, 4)));
+        trial.split(BlockMode.DROP, List.of(List.of(0, 1, 2), List.of(3, 4)));
         awaitLine(trial, "Quorum lost: ");
         fewer.forEach((member) -> awaitLine(trial, "Member " + member + " was lost"));
         awaitRunning(trial, its);
         begin("end of the partition");
         trial.heal();
         awaitLine(trial, ": Quorum reached: ");
-        awaitWhole(trial.cluster);
+        awaitHealthy(trial.cluster);
     }
 
     private void park(Trial trial) {
@@ -146,7 +146,7 @@ class IncidentIT {
     }
 
     private static void ask(Trial trial, int age, String operation, String body) {
-        Api.Answer answer = member(trial, age).api().post(HUB + operation, "application/json", body);
+        Api.Response answer = member(trial, age).api().post(HUB + operation, "application/json", body);
         assertThat(answer.status()).as(answer.text()).isBetween(200, 299);
     }
 
@@ -163,22 +163,22 @@ class IncidentIT {
         return members.stream().flatMap((id) -> calls.calledBy(id).stream()).collect(Collectors.toSet());
     }
 
-    private static void awaitWhole(FaultCluster cluster) {
-        await().ignoreExceptions().until(cluster::isWhole);
+    private static void awaitHealthy(FaultCluster cluster) {
+        await().ignoreExceptions().until(cluster::isHealthy);
     }
 
     private void awaitLine(Trial trial, String text) {
-        await().untilAsserted(() -> assertThat(news(trial)).anyMatch((line) -> line.contains(text)));
+        await().untilAsserted(() -> assertThat(recentLogLines(trial)).anyMatch((line) -> line.contains(text)));
     }
 
     private void awaitRunning(Trial trial, Set<String> children) {
-        await().untilAsserted(() -> assertThat(news(trial).map(RUNNING::matcher)
+        await().untilAsserted(() -> assertThat(recentLogLines(trial).map(RUNNING::matcher)
             .filter(Matcher::find)
             .flatMap((line) -> Stream.of(line.group(1).split(", ")))).containsAll(children));
     }
 
     /** Return the log lines written since the current step began. */
-    private Stream<String> news(Trial trial) {
+    private Stream<String> recentLogLines(Trial trial) {
         return trial.cluster.log().filter((line) -> {
             Matcher time = TIME.matcher(line);
             return time.lookingAt() && !OffsetDateTime.parse(time.group()).toInstant().isBefore(this.since);

@@ -25,7 +25,7 @@ final class Links {
     }
 
     /** How a blocked packet is handled. */
-    enum Refusal {
+    enum BlockMode {
 
         /** The packet is discarded silently. */
         DROP("counter drop"),
@@ -35,17 +35,17 @@ final class Links {
 
         private final String rule;
 
-        Refusal(String rule) {
+        BlockMode(String rule) {
             this.rule = rule;
         }
 
     }
 
     /** A one-way link between two members. */
-    record Way(int from, int to) {
+    record Route(int from, int to) {
 
         /** Return the links between members of different groups, in both directions. */
-        static Set<Way> between(Collection<? extends Collection<Integer>> groups) {
+        static Set<Route> between(Collection<? extends Collection<Integer>> groups) {
             return groups.stream()
                 .flatMap((group) -> groups.stream()
                     .filter((other) -> other != group)
@@ -54,16 +54,16 @@ final class Links {
         }
 
         /** Return the links from one group of members to another. */
-        static Set<Way> oneWay(Collection<Integer> from, Collection<Integer> to) {
+        static Set<Route> oneWay(Collection<Integer> from, Collection<Integer> to) {
             return from.stream()
-                .flatMap((sender) -> to.stream().map((receiver) -> new Way(sender, receiver)))
+                .flatMap((sender) -> to.stream().map((receiver) -> new Route(sender, receiver)))
                 .collect(Collectors.toSet());
         }
 
     }
 
     /** Block the given links. */
-    void cut(Set<Way> ways, Refusal refusal) throws IOException {
+    void cut(Set<Route> ways, BlockMode refusal) throws IOException {
         rules((member) -> ways.stream()
             .filter((way) -> way.to() == member)
             .map((way) -> "ip saddr " + Net.address(way.from()) + " " + refusal.rule)

@@ -12,10 +12,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MapTest extends OneMemberTest {
 
     /** The limit documented in the README. */
-    private static final int MOST_DOTS = 300;
+    private static final int MAX_DOTS = 300;
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -61,14 +62,14 @@ class MapTest extends OneMemberTest {
             assertThat(empty.path("alive").asBoolean()).isTrue();
             assertThat(empty.at("/quorum/held").asBoolean()).isTrue();
             assertThat(empty.at("/segments/0/id")).isEqualTo(member().path("id"));
-            assertThat(this.api.postJson(start(0, MOST_DOTS)).status()).isEqualTo(201);
-            JsonNode full = until(next, MOST_DOTS);
-            assertThat(full.path("dots")).hasSize(MOST_DOTS)
+            assertThat(this.api.postJson(start(0, MAX_DOTS)).status()).isEqualTo(201);
+            JsonNode full = until(next, MAX_DOTS);
+            assertThat(full.path("dots")).hasSize(MAX_DOTS)
                 .allSatisfy((dot) -> assertThat(dot.path("runs").asBoolean()).isTrue());
-            assertThat(this.api.postJson(start(MOST_DOTS, 1)).status()).isEqualTo(201);
-            JsonNode tooMany = until(next, MOST_DOTS + 1);
+            assertThat(this.api.postJson(start(MAX_DOTS, 1)).status()).isEqualTo(201);
+            JsonNode tooMany = until(next, MAX_DOTS + 1);
             assertThat(tooMany.path("dots")).isEmpty();
-            assertThat(tooMany.at("/segments/0/active").asInt()).isEqualTo(MOST_DOTS + 1);
+            assertThat(tooMany.at("/segments/0/active").asInt()).isEqualTo(MAX_DOTS + 1);
         }
     }
 

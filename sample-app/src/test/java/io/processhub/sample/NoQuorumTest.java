@@ -5,6 +5,8 @@ import java.io.IOException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -12,9 +14,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
-import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +43,7 @@ class NoQuorumTest extends OneMemberTest {
 
     @Test
     void startsAreRejectedWithReasonAndRemedy() {
-        Api.Answer answer = this.api.postJson(json("a", "1s"));
+        Api.Response answer = this.api.postJson(json("a", "1s"));
         problem(answer, 503, WHY);
         assertThat(answer.detail()).contains("resetClusterSize");
         assertThat(answer.body().path("title").asString()).isEqualTo("No quorum");
@@ -59,11 +60,11 @@ class NoQuorumTest extends OneMemberTest {
     @Test
     void lookupsSucceedAndAreMarkedStale() {
         for (String path : new String[] { "/monitors", "/monitors?tag=x", "/cluster" }) {
-            Api.Answer answer = this.api.get(path);
+            Api.Response answer = this.api.get(path);
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.stale()).as(path).isEqualTo("true");
         }
-        Api.Answer unknown = this.api.get("/monitors/a");
+        Api.Response unknown = this.api.get("/monitors/a");
         problem(unknown, 404, "Monitor 'a' does not exist");
         assertThat(unknown.stale()).isEqualTo("true");
     }
@@ -83,7 +84,7 @@ class NoQuorumTest extends OneMemberTest {
     void lookupsAreNotMarkedStaleWithQuorum(@Autowired Environment environment) {
         try (ConfigurableApplicationContext second = secondMember(environment)) {
             await().untilAsserted(() -> {
-                Api.Answer answer = this.api.get("/cluster");
+                Api.Response answer = this.api.get("/cluster");
                 assertThat(answer.stale()).isEmpty();
                 assertThat(answer.body().path("partitioned").asBoolean(true)).isFalse();
                 assertThat(answer.body().path("visible").asInt()).isEqualTo(2);

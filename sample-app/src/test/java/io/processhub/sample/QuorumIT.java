@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Pauses, kills and stops members of a three-JVM cluster under each quorum strategy. */
@@ -101,7 +101,7 @@ class QuorumIT {
     @Test
     void staticQuorumLoneMemberRejectsRequestsUntilOthersResume() throws Exception {
         try (Target target = new Target();
-                SampleCluster cluster = new SampleCluster("static", with(STATIC, Refusals.HEALTH_DETAILS))) {
+                SampleCluster cluster = new SampleCluster("static", with(STATIC, NoQuorumAssertions.HEALTH_DETAILS))) {
             List<Node> nodes = cluster.start(3);
             Set<String> monitors = importMonitors(nodes.getFirst(), target.url("/"), 30);
             awaitSpread(cluster, monitors, 3);
@@ -110,7 +110,7 @@ class QuorumIT {
             nodes.get(1).jvm().pause();
             awaitRefusal(lone);
             long refusing = System.nanoTime();
-            Refusals.assertAllOf(lone.api(), "site-0");
+            NoQuorumAssertions.assertAllOf(lone.api(), "site-0");
             assertThat(calls(target.callsAfter(refusing))).noneMatch((call) -> call.asked() > refusing);
             nodes.get(0).jvm().resume();
             nodes.get(1).jvm().resume();
@@ -123,7 +123,8 @@ class QuorumIT {
     @Test
     void dynamicQuorumShrinksAfterGracefulLeavesButNotAfterKills() throws Exception {
         try (Target target = new Target();
-                SampleCluster cluster = new SampleCluster("dynamic", with(DYNAMIC, Refusals.HEALTH_DETAILS))) {
+                SampleCluster cluster = new SampleCluster("dynamic",
+                        with(DYNAMIC, NoQuorumAssertions.HEALTH_DETAILS))) {
             List<Node> nodes = cluster.start(3);
             Set<String> monitors = importMonitors(nodes.getFirst(), target.url("/"), 30);
             awaitSpread(cluster, monitors, 3);
@@ -135,7 +136,7 @@ class QuorumIT {
             awaitSpread(cluster, monitors, 3);
             end(others, SampleJvm::kill);
             awaitRefusal(last);
-            Refusals.assertAllOf(last.api(), "site-0");
+            NoQuorumAssertions.assertAllOf(last.api(), "site-0");
             cluster.start(2);
             awaitSpread(cluster, monitors, 3);
             assertNeverTwoAtOnce(target, monitors);
@@ -171,7 +172,7 @@ class QuorumIT {
             List<Node> nodes = cluster.nodes();
             String id = "more-" + i;
             try {
-                Api.Answer answer = nodes.get(i % nodes.size()).api().postJson(json(id, target.url("/")));
+                Api.Response answer = nodes.get(i % nodes.size()).api().postJson(json(id, target.url("/")));
                 if (answer.status() == 201) {
                     acknowledged.add(id);
                 }

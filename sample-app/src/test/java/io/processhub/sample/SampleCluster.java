@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import io.processhub.test.FreePorts;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster of member JVMs, with a name and ports that no other test uses. */

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A member in a separate JVM, which exits with the test even if the test's JVM dies. */
@@ -51,7 +51,7 @@ final class SampleJvm implements AutoCloseable {
 
     private static List<String> program(String... options) {
         List<String> program = new ArrayList<>(List.of(options));
-        program.addAll(QuickStart.options());
+        program.addAll(AotCache.options());
         program.add(Tethered.class.getName());
         return program;
     }
@@ -139,7 +139,8 @@ final class SampleJvm implements AutoCloseable {
 
     /** Wait for the JVM to exit and return its exit code. */
     int exitCode() throws InterruptedException {
-        assertThat(this.process.waitFor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)).as("JVM has exited; log:%n%s", log()).isTrue();
+        assertThat(this.process.waitFor(LONGEST_STOP_SECONDS, TimeUnit.SECONDS)).as("JVM has exited; log:%n%s", log())
+            .isTrue();
         return this.process.exitValue();
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class StartingMonitorsTest extends OneMemberTest {
@@ -23,7 +23,7 @@ class StartingMonitorsTest extends OneMemberTest {
 
     @Test
     void startedMonitorCallsItsUrlWithIdentifyingHeaders() {
-        Api.Answer answer = this.api.postJson(json("one", "100ms"));
+        Api.Response answer = this.api.postJson(json("one", "100ms"));
         assertThat(answer.status()).isEqualTo(201);
         assertThat(answer.location()).isEqualTo("/monitors/one");
         await().until(() -> this.target.calls().byChild().getOrDefault("one", List.of()).size() > 2);
@@ -35,7 +35,7 @@ class StartingMonitorsTest extends OneMemberTest {
 
     @Test
     void batchStartReportsMemberOfEachMonitor() {
-        Api.Answer answer = this.api.postJson("[" + json("a", "1s") + "," + json("b", "PT1S") + "]");
+        Api.Response answer = this.api.postJson("[" + json("a", "1s") + "," + json("b", "PT1S") + "]");
         assertThat(answer.status()).isEqualTo(201);
         assertThat(answer.location()).isEqualTo("/monitors");
         assertThat(answer.list("outcomes")).allSatisfy((outcome) -> {
@@ -62,7 +62,7 @@ class StartingMonitorsTest extends OneMemberTest {
 
     @Test
     void monitorsAreImportedFromCsv() {
-        Api.Answer answer = this.api.postCsv("id,url,interval\r\na," + this.target.url("/a?x=1") + ",1s\r\nb,\""
+        Api.Response answer = this.api.postCsv("id,url,interval\r\na," + this.target.url("/a?x=1") + ",1s\r\nb,\""
                 + this.target.url("/b?x=1,2") + "\",PT1S\r\n");
         assertThat(answer.status()).isEqualTo(201);
         assertThat(ids()).containsExactly("a", "b");
@@ -101,9 +101,9 @@ class StartingMonitorsTest extends OneMemberTest {
     void existingIdsAreRejectedWithTheirHolderWhileOthersAreStarted() {
         this.api.postJson(json("a", "1s"));
         String holder = member().path("id").asString();
-        Api.Answer alone = this.api.postJson(json("a", "1s"));
+        Api.Response alone = this.api.postJson(json("a", "1s"));
         problem(alone, 409, "child 'a' already exists, on " + holder);
-        Api.Answer together = this.api.postJson("[" + json("a", "1s") + "," + json("b", "1s") + "]");
+        Api.Response together = this.api.postJson("[" + json("a", "1s") + "," + json("b", "1s") + "]");
         problem(together, 409, "1 of 2 monitors were not started. First error: child 'a' already exists");
         assertThat(together.list("outcomes"))
             .extracting((outcome) -> outcome.path("id").asString() + " " + outcome.path("outcome").asString() + " on "
@@ -123,7 +123,7 @@ class StartingMonitorsTest extends OneMemberTest {
             "application/x-www-form-urlencoded", "text/csv;charset=windows-1252", "multipart/form-data;boundary=x" })
     void csvIsAcceptedWithCommonContentTypes(String type) {
         String file = "id,url,interval\na," + this.target.url("/") + ",1h\n";
-        Api.Answer answer = this.api.post("/monitors/import", type,
+        Api.Response answer = this.api.post("/monitors/import", type,
                 type.startsWith("multipart")
                         ? "--x\r\nContent-Disposition: form-data; name=\"file\"; filename=\"m.csv\"\r\n\r\n" + file
                                 + "\r\n--x--\r\n"
@@ -155,7 +155,7 @@ class StartingMonitorsTest extends OneMemberTest {
             .reduce("", String::concat);
     }
 
-    static void problem(Api.Answer answer, int status, String detail) {
+    static void problem(Api.Response answer, int status, String detail) {
         assertThat(answer.type()).isEqualTo("application/problem+json");
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.body().path("status").asInt()).isEqualTo(status);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -39,7 +39,7 @@ class StateIT {
             List<Node> nodes = cluster.start(3);
             startMonitors(nodes.getFirst(), target);
             Node victim = nodes.get(1);
-            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateSnapshot> known = knownAfterCalls(target, nodes.getFirst());
             // The recorded state is checkpointed after the next call.
             awaitCalls(target, 2);
             nodes.get(1).jvm().kill();
@@ -58,7 +58,7 @@ class StateIT {
                 SampleCluster cluster = new SampleCluster("moved", "--sample.checkpoint-interval=1d")) {
             List<Node> nodes = cluster.start(2);
             startMonitors(nodes.getFirst(), target);
-            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateSnapshot> known = knownAfterCalls(target, nodes.getFirst());
             Node newcomer = cluster.start(1).getFirst();
             await().until(() -> SampleCluster.owners(newcomer).containsValue(newcomer.id()));
             assertKnown(newcomer, known);
@@ -84,7 +84,7 @@ class StateIT {
             frozen.jvm().pause();
             await().untilAsserted(
                     () -> assertThat(SampleCluster.owners(nodes.getFirst()).values()).doesNotContain(frozen.id()));
-            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateSnapshot> known = knownAfterCalls(target, nodes.getFirst());
             awaitCalls(target, 2);
             frozen.jvm().resume();
             cluster.awaitMembers(3);
@@ -104,7 +104,7 @@ class StateIT {
                 SampleCluster cluster = new SampleCluster("struck", "--sample.checkpoint-interval=100ms")) {
             List<Node> nodes = cluster.start(2);
             startMonitors(nodes.getFirst(), target, many, Duration.ofSeconds(2));
-            Map<String, Known> known = knownAfterCalls(target, nodes.getFirst());
+            Map<String, StateSnapshot> known = knownAfterCalls(target, nodes.getFirst());
             Node newcomer = cluster.start(1).getFirst();
             await().pollInterval(Duration.ofMillis(20))
                 .until(() -> nodes.getFirst()
@@ -151,29 +151,29 @@ class StateIT {
      * @param calls the number of calls so far
      * @param last when the latest call began
      */
-    record Known(long calls, Instant last) {
+    record StateSnapshot(long calls, Instant last) {
     }
 
     /** Wait for each monitor to make calls, and then take a snapshot of its state. */
-    static Map<String, Known> knownAfterCalls(Target target, Node asked) {
+    static Map<String, StateSnapshot> knownAfterCalls(Target target, Node asked) {
         awaitCalls(target, 2);
-        Map<String, Known> known = new TreeMap<>();
+        Map<String, StateSnapshot> known = new TreeMap<>();
         for (int i = 0; i < MONITORS; i++) {
-            Api.Answer report = report(asked, "m" + i);
+            Api.Response report = report(asked, "m" + i);
             known.put("m" + i,
-                    new Known(report.body().path("calls").asLong(), times(report).findFirst().orElseThrow()));
+                    new StateSnapshot(report.body().path("calls").asLong(), times(report).findFirst().orElseThrow()));
         }
         return known;
     }
 
     /** Poll until the report includes results from the monitor's member. */
-    private static Api.Answer report(Node asked, String monitor) {
+    private static Api.Response report(Node asked, String monitor) {
         return await().pollDelay(Duration.ZERO)
             .until(() -> asked.api().get("/monitors/" + monitor),
                     (answer) -> answer.status() == 200 && answer.body().path("answered").asBoolean());
     }
 
-    private static Stream<Instant> times(Api.Answer report) {
+    private static Stream<Instant> times(Api.Response report) {
         return report.list("results").map((result) -> Instant.parse(result.path("time").asString()));
     }
 
@@ -183,9 +183,9 @@ class StateIT {
      * would soon reach the same count again. A monitor reports only its last 20 calls, so
      * this check must run before it has made that many more.
      */
-    static void assertKnown(Node asked, Map<String, Known> known) {
+    static void assertKnown(Node asked, Map<String, StateSnapshot> known) {
         known.forEach((monitor, before) -> {
-            Api.Answer report = report(asked, monitor);
+            Api.Response report = report(asked, monitor);
             long later = times(report).filter(before.last()::isBefore).count();
             assertThat(report.body().path("calls").asLong() - later).as(report.text())
                 .isGreaterThanOrEqualTo(before.calls());

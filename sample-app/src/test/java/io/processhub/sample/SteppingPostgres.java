@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Objects;
 
 import io.processhub.test.FreePorts;
+
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**

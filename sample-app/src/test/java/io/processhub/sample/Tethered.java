@@ -12,7 +12,7 @@ import java.util.jar.Manifest;
  * Halts a JVM when its parent process exits for any reason, by waiting for the end of
  * standard input, which the parent holds open and never writes to. Serves as the main
  * class for members that run the classes under test, and as a Java agent for the others.
- * An agent is incompatible with {@link QuickStart}.
+ * An agent is incompatible with {@link AotCache}.
  */
 final class Tethered {
 

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import io.processhub.sample.Links.Refusal;
-import io.processhub.sample.Links.Way;
+import io.processhub.sample.Links.BlockMode;
+import io.processhub.sample.Links.Route;
 import io.processhub.sample.Verdict.Span;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class Trial {
 
     /** Maximum time to wait for the cluster to recover. */
-    private static final Duration LONGEST = Duration.ofSeconds(60);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration TO_BE_CALLED = Duration.ofSeconds(5);
 
@@ -37,7 +37,7 @@ final class Trial {
 
     private final long errors;
 
-    private long struck = this.begin;
+    private long faultStart = this.begin;
 
     private long healed = this.begin;
 
@@ -47,7 +47,7 @@ final class Trial {
 
     Trial(FaultCluster cluster) {
         this.cluster = cluster;
-        this.places = cluster.eldestFirst();
+        this.places = cluster.oldestFirst();
         this.errors = cluster.errors();
     }
 
@@ -65,7 +65,7 @@ final class Trial {
     /** Apply an action to the given members in quick succession. */
     void each(List<Integer> ages, Action action) throws Exception {
         List<SampleJvm> jvms = places(ages).stream().map(this.cluster::jvm).toList();
-        this.struck = System.nanoTime();
+        this.faultStart = System.nanoTime();
         for (SampleJvm jvm : jvms) {
             action.perform(jvm);
         }
@@ -74,7 +74,7 @@ final class Trial {
 
     /** Kill the given members simultaneously. */
     void kill(List<Integer> ages) throws IOException {
-        this.struck = System.nanoTime();
+        this.faultStart = System.nanoTime();
         SampleJvm.kill(places(ages).stream().map(this.cluster::jvm).toList());
         this.healed = System.nanoTime();
     }
@@ -90,13 +90,13 @@ final class Trial {
         this.healed = System.nanoTime();
     }
 
-    void split(Refusal refusal, List<List<Integer>> groups) throws IOException {
-        cut(refusal, Way.between(groups.stream().map(this::places).toList()));
+    void split(BlockMode refusal, List<List<Integer>> groups) throws IOException {
+        cut(refusal, Route.between(groups.stream().map(this::places).toList()));
     }
 
-    void cut(Refusal refusal, Set<Way> ways) throws IOException {
+    void cut(BlockMode refusal, Set<Route> ways) throws IOException {
         this.cluster.links.cut(ways, refusal);
-        this.struck = System.nanoTime();
+        this.faultStart = System.nanoTime();
     }
 
     /** Verify that the network fault affected some packets, and then remove it. */
@@ -113,7 +113,7 @@ final class Trial {
 
     /** Wait until the fault has lasted for the given time. */
     void holdUntil(Duration time) {
-        hold(this.struck, time);
+        hold(this.faultStart, time);
     }
 
     private static void hold(long begin, Duration time) {
@@ -154,7 +154,7 @@ final class Trial {
      * Return the monitors that have made a call from the given members since the fault.
      */
     private Set<String> called(Set<String> ids) {
-        return this.cluster.target.callsAfter(this.struck)
+        return this.cluster.target.callsAfter(this.faultStart)
             .byChild()
             .entrySet()
             .stream()
@@ -167,14 +167,14 @@ final class Trial {
      * Return the time from the fault to the monitor's first call from the given members.
      */
     private long firstCall(String monitor, Set<String> ids) {
-        return this.cluster.target.callsAfter(this.struck)
+        return this.cluster.target.callsAfter(this.faultStart)
             .byChild()
             .getOrDefault(monitor, List.of())
             .stream()
             .filter((call) -> ids.contains(call.member()))
             .mapToLong(Target.Call::nanos)
             .findFirst()
-            .orElseThrow() - this.struck;
+            .orElseThrow() - this.faultStart;
     }
 
     /**
@@ -183,7 +183,7 @@ final class Trial {
      */
     void noteSilence(List<Integer> ages) {
         Set<String> ids = this.cluster.ids(places(ages));
-        long last = this.cluster.target.callsAfter(this.struck)
+        long last = this.cluster.target.callsAfter(this.faultStart)
             .byChild()
             .values()
             .stream()
@@ -191,8 +191,8 @@ final class Trial {
             .filter((call) -> ids.contains(call.member()))
             .mapToLong(Target.Call::asked)
             .max()
-            .orElse(this.struck);
-        this.silent = Math.max(0, last - this.struck);
+            .orElse(this.faultStart);
+        this.silent = Math.max(0, last - this.faultStart);
     }
 
     /**
@@ -200,12 +200,12 @@ final class Trial {
      * a reason. Waits briefly, because their monitors may be taken over just before they
      * report the loss of quorum.
      */
-    void assertRefused(List<Integer> ages) {
+    void assertRejected(List<Integer> ages) {
         if (this.cluster.needsQuorum()) {
             String monitor = this.cluster.monitors.iterator().next();
-            places(ages).forEach((place) -> await(Refusals.AT_MOST)
+            places(ages).forEach((place) -> await(NoQuorumAssertions.AT_MOST)
                 .until(() -> this.cluster.node(place).api().get("/actuator/health").status() == 503));
-            places(ages).forEach((place) -> Refusals.assertAllOf(this.cluster.node(place).api(), monitor));
+            places(ages).forEach((place) -> NoQuorumAssertions.assertAllOf(this.cluster.node(place).api(), monitor));
         }
     }
 
@@ -213,7 +213,7 @@ final class Trial {
     FaultReport end(String strategy, Fault fault) {
         boolean whole = true;
         try {
-            await(LONGEST).ignoreExceptions().until(this.cluster::isWhole);
+            await(RECOVERY_TIMEOUT).ignoreExceptions().until(this.cluster::isHealthy);
         }
         catch (ConditionTimeoutException ex) {
             whole = false;

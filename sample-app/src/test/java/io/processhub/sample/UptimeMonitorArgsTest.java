@@ -46,8 +46,8 @@ class UptimeMonitorArgsTest {
 
     @Test
     void minimumAndMaximumIntervalsAreAccepted() {
-        assertThat(new Args("self:/", Args.SHORTEST).interval()).hasMillis(100);
-        assertThat(new Args("self:/", Args.LONGEST).interval()).hasDays(1);
+        assertThat(new Args("self:/", Args.MIN_INTERVAL).interval()).hasMillis(100);
+        assertThat(new Args("self:/", Args.MAX_INTERVAL).interval()).hasDays(1);
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.core.env.StandardEnvironment;
 
@@ -47,7 +48,7 @@ class UptimeMonitorTest {
     }
 
     private ChildTestKit monitor(UptimeMonitor bean) {
-        return ChildTestKit.of(bean, new Args(this.target.url("/"), Args.SHORTEST));
+        return ChildTestKit.of(bean, new Args(this.target.url("/"), Args.MIN_INTERVAL));
     }
 
     private int calls() {
@@ -62,7 +63,7 @@ class UptimeMonitorTest {
         History known = (History) first.states().getLast();
         // The monitor may have stopped before the last response arrived.
         assertThat(known.calls()).isBetween(calls() - 1L, (long) calls()).isEqualTo(known.up());
-        assertThat(known.results()).hasSize((int) Math.min(known.calls(), History.LONGEST));
+        assertThat(known.results()).hasSize((int) Math.min(known.calls(), History.MAX_RESULTS));
         try (ChildTestKit second = monitor(bean()).state(known).start()) {
             await().until(() -> !second.states().isEmpty());
             History later = (History) second.states().getLast();

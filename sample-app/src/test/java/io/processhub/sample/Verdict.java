@@ -71,7 +71,7 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
 
         private final List<String> starts = new ArrayList<>();
 
-        private final Set<Right> known = new HashSet<>();
+        private final Set<Incarnation> known = new HashSet<>();
 
         private long late;
 
@@ -84,7 +84,7 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
             for (Target.Call call : calls) {
                 if (call.nanos() <= span.begin()) {
                     this.newest = call;
-                    this.known.add(Right.of(call));
+                    this.known.add(Incarnation.of(call));
                 }
                 else if (call.nanos() <= span.end()) {
                     this.gap = Math.max(this.gap, call.nanos() - last);
@@ -96,7 +96,7 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
         }
 
         private void add(Target.Call call) {
-            if (this.known.add(Right.of(call))) {
+            if (this.known.add(Incarnation.of(call))) {
                 this.starts.add(call.toString());
             }
             Target.Call first = this.newest;
@@ -117,10 +117,10 @@ record Verdict(List<String> overlaps, long late, long gap, Set<String> lost, Lis
 
     }
 
-    private record Right(String member, long epoch, int incarnation) {
+    private record Incarnation(String member, long epoch, int incarnation) {
 
-        static Right of(Target.Call call) {
-            return new Right(call.member(), call.epoch(), call.incarnation());
+        static Incarnation of(Target.Call call) {
+            return new Incarnation(call.member(), call.epoch(), call.incarnation());
         }
 
     }

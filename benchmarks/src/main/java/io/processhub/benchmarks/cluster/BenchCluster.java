@@ -14,11 +14,11 @@ import io.processhub.test.FreePorts;
 /** A cluster of member JVMs on the loopback interface. */
 final class BenchCluster implements AutoCloseable {
 
-    private static final Duration LOOK = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final Duration SETTLED = Duration.ofMillis(1500);
 
-    private static final Duration LONGEST_TO_IDLE = Duration.ofSeconds(10);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
@@ -128,7 +128,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Read a timestamp response from every member and return the latest. */
-    long latestAnswer() {
+    long latestResponse() {
         return this.members.stream().mapToLong((member) -> Long.parseLong(member.receive())).max().orElseThrow();
     }
 
@@ -145,11 +145,11 @@ final class BenchCluster implements AutoCloseable {
      * garbage collection continue for a while after heavy activity.
      */
     void awaitIdle() {
-        long end = System.nanoTime() + LONGEST_TO_IDLE.toNanos();
+        long end = System.nanoTime() + IDLE_TIMEOUT.toNanos();
         long last = cpu();
         long used = Long.MAX_VALUE;
-        while (used > LOOK.toNanos() / 5 && System.nanoTime() < end) {
-            LockSupport.parkNanos(LOOK.toNanos());
+        while (used > POLL_INTERVAL.toNanos() / 5 && System.nanoTime() < end) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             long now = cpu();
             used = now - last;
             last = now;

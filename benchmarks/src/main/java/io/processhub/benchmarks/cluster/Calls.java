@@ -25,13 +25,13 @@ final class Calls {
 
     private static final long LOCAL_WARM_UP_MILLIS = 6_000;
 
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /** Long enough to include all periodic work of the members. */
     private static final Duration IDLE = Duration.ofSeconds(15);
 
     /** Limits the wait for JIT compilation to subside. */
-    private static final int MOST_LOOKS = 18;
+    private static final int MAX_POLLS = 18;
 
     private final BenchCluster cluster;
 
@@ -88,13 +88,13 @@ final class Calls {
      * Measure the CPU usage of the idle cluster, in percent of one core, once it has
      * stopped falling.
      */
-    void none() {
+    void measureIdle() {
         this.cluster.awaitIdle();
         double before = Double.MAX_VALUE;
-        double share = share(LOOK);
-        for (int i = 0; i < MOST_LOOKS && share < 0.9 * before; i++) {
+        double share = share(POLL_INTERVAL);
+        for (int i = 0; i < MAX_POLLS && share < 0.9 * before; i++) {
             before = share;
-            share = share(LOOK);
+            share = share(POLL_INTERVAL);
         }
         this.samples.add("idle: CPU time of all members", "% of a core", 100 * share(IDLE));
     }

@@ -14,7 +14,7 @@ final class Changes {
 
     private static final Duration FIRST_MOVE = Duration.ofSeconds(15);
 
-    private static final long LOOK_NANOS = 10_000_000;
+    private static final long POLL_NANOS = 10_000_000;
 
     private final BenchCluster cluster;
 
@@ -82,7 +82,7 @@ final class Changes {
         if (isHub) {
             this.cluster.members().forEach((member) -> member.send("registered " + children + " " + victim.id()));
         }
-        long registered = isHub ? this.cluster.latestAnswer() : 0;
+        long registered = isHub ? this.cluster.latestResponse() : 0;
         long lastBegin = Summary.awaitRunning(this.cluster, children).lastBegin();
         String what = "kill -9 of one of three, " + when + ": ";
         this.samples.millis(what + "all run again", lastBegin - killed);
@@ -135,7 +135,7 @@ final class Changes {
     private static void awaitFirstMove(MemberProcess newcomer) {
         long end = System.nanoTime() + FIRST_MOVE.toNanos();
         while (newcomer.ask("summary").startsWith("0 ") && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

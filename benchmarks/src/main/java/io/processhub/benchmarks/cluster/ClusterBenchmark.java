@@ -49,7 +49,7 @@ public final class ClusterBenchmark {
                     System.out.printf("run %d of %d: %d children, %s%n", run + 1, options.number("runs"), children,
                             String.join(", ", names));
                     report.noteLoad();
-                    play(names, report, settings, children, run);
+                    runSubjects(names, report, settings, children, run);
                     report.write();
                 }
             }
@@ -66,7 +66,7 @@ public final class ClusterBenchmark {
      * Run the subjects side by side. A failure ends only that subject's run and keeps its
      * samples so far.
      */
-    private static void play(List<String> names, Report report, Settings settings, int children, int run) {
+    private static void runSubjects(List<String> names, Report report, Settings settings, int children, int run) {
         List<Subject> subjects = names.stream().map(Subject::named).toList();
         Iterator<Turns> all = Turns.of(names.size()).iterator();
         try (ExecutorService lives = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
@@ -74,7 +74,7 @@ public final class ClusterBenchmark {
                 Turns turns = all.next();
                 lives.execute(() -> {
                     try (turns) {
-                        new Trial(report, settings, subject, children, turns).play(run);
+                        new Trial(report, settings, subject, children, turns).execute(run);
                     }
                     catch (IOException | RuntimeException ex) {
                         System.out.println("FAILED: " + ex);

@@ -20,7 +20,7 @@ final class MemberProcess {
 
     private final PrintWriter commands;
 
-    private final BufferedReader answers;
+    private final BufferedReader responses;
 
     private final long begun = now();
 
@@ -29,7 +29,7 @@ final class MemberProcess {
     private MemberProcess(Process process) {
         this.process = process;
         this.commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-        this.answers = process.inputReader(StandardCharsets.UTF_8);
+        this.responses = process.inputReader(StandardCharsets.UTF_8);
     }
 
     static long now() {
@@ -70,7 +70,7 @@ final class MemberProcess {
     /** Read the response to the oldest outstanding command. */
     String receive() {
         try {
-            String answer = this.answers.readLine();
+            String answer = this.responses.readLine();
             if (answer == null || answer.startsWith("failed")) {
                 throw new IllegalStateException("member " + this.id + ": " + answer);
             }

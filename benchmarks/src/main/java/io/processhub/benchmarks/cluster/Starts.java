@@ -18,7 +18,7 @@ final class Starts {
     /** Number of single starts for warm-up. */
     private static final int FIRST_SINGLE = 3000;
 
-    private static final Duration FORGOTTEN = Duration.ofSeconds(5);
+    private static final Duration CLEANUP_WAIT = Duration.ofSeconds(5);
 
     private final BenchCluster cluster;
 
@@ -84,7 +84,7 @@ final class Starts {
      */
     private List<Long> emptyHeap() {
         List<Long> before = heap();
-        LockSupport.parkNanos(FORGOTTEN.toNanos());
+        LockSupport.parkNanos(CLEANUP_WAIT.toNanos());
         List<Long> now = heap();
         return (now.getFirst() < 0.99 * before.getFirst()) ? emptyHeap() : now;
     }
@@ -108,7 +108,7 @@ final class Starts {
             this.cluster.members().forEach((member) -> member.send("registered " + this.children + " -"));
         }
         String[] call = this.cluster.first().receive().split(" ");
-        long registered = isHub ? this.cluster.latestAnswer() : 0;
+        long registered = isHub ? this.cluster.latestResponse() : 0;
         long lastBegin = Summary.awaitRunning(this.cluster, this.children).lastBegin();
         long began = Long.parseLong(call[0]);
         if (!when.startsWith("for")) {
@@ -122,7 +122,7 @@ final class Starts {
         this.cluster.first().send("stop 0 " + this.children + " " + this.cluster.settings().perCall());
         this.cluster.members().forEach((member) -> member.send("unregistered " + this.children));
         String[] call = this.cluster.first().receive().split(" ");
-        long known = this.cluster.latestAnswer();
+        long known = this.cluster.latestResponse();
         Summary.awaitRunning(this.cluster, 0);
         this.samples.millis("stop " + calls() + ", " + when,
                 Math.max(known, Long.parseLong(call[1])) - Long.parseLong(call[0]));

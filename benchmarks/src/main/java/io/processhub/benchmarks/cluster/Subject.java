@@ -103,7 +103,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         }
         Path jar = Path.of("target", "commits", parts[1] + ".jar");
         if (!Files.exists(jar) || !ours.contains(LIBRARY)) {
-            throw new IllegalArgumentException("The library for '" + this.name + "' has not been built. Use benchmarks/run.");
+            throw new IllegalArgumentException(
+                    "The library for '" + this.name + "' has not been built. Use benchmarks/run.");
         }
         return Stream.of(ours.split(File.pathSeparator))
             .map((entry) -> entry.contains(LIBRARY) ? jar.toString() : entry)

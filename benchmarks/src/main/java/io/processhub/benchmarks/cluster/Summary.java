@@ -12,22 +12,22 @@ import java.util.concurrent.locks.LockSupport;
  */
 record Summary(long running, long lastBegin, long lastEnd) {
 
-    private static final long PATIENCE_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
 
     /**
      * Children record their own timestamps, so faster polling would only cost CPU time.
      */
-    private static final long LOOK_NANOS = 10_000_000;
+    private static final long POLL_NANOS = 10_000_000;
 
     /** Wait until the given number of children is running and return the summary. */
     static Summary awaitRunning(BenchCluster cluster, int children) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         Summary summary = of(cluster);
         while (summary.running() != children) {
             if (System.nanoTime() - end > 0) {
                 throw new IllegalStateException(summary + " (expected: " + children + " running)");
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             summary = of(cluster);
         }
         return summary;

@@ -9,7 +9,7 @@ import java.io.IOException;
  */
 final class Termination {
 
-    private static final int GUESTS = 2;
+    private static final int WARM_UP_JOINS = 2;
 
     private static final String WHAT = "SIGTERM of one of two (children per member): ";
 
@@ -25,14 +25,14 @@ final class Termination {
         cluster.add(2);
         new Starts(cluster, new Samples(this.samples.report(), this.samples.subject(), children))
             .start("for what follows");
-        for (int i = 0; i < GUESTS; i++) {
-            entertain(cluster, children);
+        for (int i = 0; i < WARM_UP_JOINS; i++) {
+            joinAndLeave(cluster, children);
         }
         cluster.awaitIdle();
         terminate(cluster, children);
     }
 
-    private static void entertain(BenchCluster cluster, int children) throws IOException {
+    private static void joinAndLeave(BenchCluster cluster, int children) throws IOException {
         cluster.add(1);
         cluster.awaitSettled(children);
         MemberProcess guest = cluster.members().removeLast();

@@ -38,7 +38,7 @@ final class Trial {
      * Run the selected phases.
      * @param run the number of the run, which determines the member to kill
      */
-    void play(int run) throws IOException {
+    void execute(int run) throws IOException {
         List<String> phases = new ArrayList<>(this.subject.phases());
         phases.retainAll(this.settings.only());
         if (phases.contains("memory")) {
@@ -53,7 +53,7 @@ final class Trial {
         }
         phases.removeAll(APART);
         if (!phases.isEmpty()) {
-            play(phases, run);
+            execute(phases, run);
         }
     }
 
@@ -68,7 +68,7 @@ final class Trial {
         }
     }
 
-    private void play(List<String> phases, int run) throws IOException {
+    private void execute(List<String> phases, int run) throws IOException {
         try (BenchCluster cluster = cluster()) {
             cluster.inTurn(() -> cluster.add(3)
                 .forEach((micros) -> this.samples.millis("member ready, three at once", micros)));
@@ -80,16 +80,16 @@ final class Trial {
                 starts.start("for what follows");
             }
             for (String phase : phases) {
-                play(phase, cluster, run);
+                execute(phase, cluster, run);
             }
         }
     }
 
-    private void play(String phase, BenchCluster cluster, int run) throws IOException {
+    private void execute(String phase, BenchCluster cluster, int run) throws IOException {
         switch (phase) {
             case "single" -> cluster.inTurn(new Starts(cluster, this.samples)::single);
             case "ask" -> new Calls(cluster, this.samples).measure();
-            case "idle" -> cluster.inTurn(new Calls(cluster, this.samples)::none);
+            case "idle" -> cluster.inTurn(new Calls(cluster, this.samples)::measureIdle);
             case "kill" -> new Changes(cluster, this.samples).kills(run % 3);
             case "join" -> new Changes(cluster, this.samples).joinAndLeave();
             case "freeze" -> cluster.inTurn(new Freeze(cluster, this.samples)::measure);

@@ -53,8 +53,7 @@ public final class GrowthBenchmark {
     private static void add(Report report, String subject, int children, Members.Times times) {
         report.add("start in one call", subject, children, "ms", times.registered() / 1e6);
         report.add("start in one call: per child", subject, children, "µs", times.registered() / 1e3 / children);
-        report.add("start in one call: CPU time per child", subject, children, "µs",
-                times.startCpu() / 1e3 / children);
+        report.add("start in one call: CPU time per child", subject, children, "µs", times.startCpu() / 1e3 / children);
         report.add("stop in calls of up to 10,000", subject, children, "ms", times.stopped() / 1e6);
         report.add("stop in calls of up to 10,000: CPU time per child", subject, children, "µs",
                 times.stopCpu() / 1e3 / children);

@@ -15,13 +15,14 @@ import io.processhub.StartOptions;
 import io.processhub.benchmarks.member.MemberApplication;
 import io.processhub.benchmarks.report.Cpu;
 import io.processhub.test.FreePorts;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Members of one hub in this JVM, each with its own application context. */
 final class Members implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final int STOPPED_AT_ONCE = 10_000;
 
@@ -58,7 +59,7 @@ final class Members implements AutoCloseable {
         List<ChildSpec> specs = ids.stream().map((id) -> ChildSpec.of(id, "idle", null)).toList();
         long cpu = Cpu.used();
         long began = System.nanoTime();
-        this.hubs.getFirst().startAll(specs, StartOptions.defaults().timeout(PATIENCE)).join().orThrow();
+        this.hubs.getFirst().startAll(specs, StartOptions.defaults().timeout(TIMEOUT)).join().orThrow();
         long answered = System.nanoTime() - began;
         this.hubs.forEach((hub) -> awaitEach(ids, (id) -> isRunning(hub, id)));
         long registered = System.nanoTime() - began;
@@ -95,10 +96,10 @@ final class Members implements AutoCloseable {
     }
 
     private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("Condition not met within " + PATIENCE);
+                throw new IllegalStateException("Condition not met within " + TIMEOUT);
             }
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
         }

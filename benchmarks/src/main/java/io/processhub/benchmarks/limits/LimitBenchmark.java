@@ -37,7 +37,7 @@ public final class LimitBenchmark {
     public static void measure(Options options, Report report) throws Exception {
         report.begin("cluster");
         for (int children : options.numbers("children")) {
-            try (Rows rows = new Rows()) {
+            try (ReplicatedRecords rows = new ReplicatedRecords()) {
                 for (int run = -WARM_UP; run < options.number("runs"); run++) {
                     double threads = threads(children);
                     double written = rows.write(children);

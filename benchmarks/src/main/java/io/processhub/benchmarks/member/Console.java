@@ -23,7 +23,7 @@ public final class Console {
 
     private final Map<String, Command> commands = new HashMap<>();
 
-    private final PrintStream answers = System.out;
+    private final PrintStream responses = System.out;
 
     /** Executes a command with the given arguments. */
     @FunctionalInterface
@@ -48,7 +48,7 @@ public final class Console {
      * Report that the member is ready, and execute commands until standard input closes.
      * @param call the function that calls a child
      */
-    public void obey(Journal journal, Callers.Call call) throws IOException {
+    public void serve(Journal journal, Callers.Call call) throws IOException {
         on("summary", (_) -> journal.summary());
         on("changed", (_) -> journal.members());
         on("since", (words) -> journal.since(Long.parseLong(words.getFirst())));
@@ -56,10 +56,10 @@ public final class Console {
         on("threads", (_) -> ManagementFactory.getThreadMXBean().getThreadCount());
         on("cpu", (_) -> Cpu.used());
         on("ask", (words) -> ask(journal, call, words));
-        this.answers.println("ready " + Journal.now());
+        this.responses.println("ready " + Journal.now());
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            this.answers.println(answer(List.of(line.split(" "))));
+            this.responses.println(answer(List.of(line.split(" "))));
         }
         Runtime.getRuntime().halt(0);
     }

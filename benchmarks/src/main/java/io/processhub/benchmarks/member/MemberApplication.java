@@ -7,6 +7,7 @@ import javax.sql.DataSource;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
+
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -43,7 +44,7 @@ public class MemberApplication {
         ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
         new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
         console.on("leave", (_) -> Journal.now() + " " + closed(context))
-            .obey(context.getBean(Journal.class), (child) -> hub.ask(child, "ping", String.class).join());
+            .serve(context.getBean(Journal.class), (child) -> hub.ask(child, "ping", String.class).join());
     }
 
     private static long closed(ConfigurableApplicationContext context) {

@@ -20,12 +20,12 @@ import io.processhub.StartOptions;
 /** The console commands of a ProcessHub member. */
 final class MemberCommands {
 
-    private static final long LOOK_NANOS = Duration.ofMillis(1).toNanos();
+    private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
 
     /** A slower poll interval, because checking partition safety calls every member. */
-    private static final long RARE_LOOK_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long SLOW_POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final ProcessHubOperations hub;
 
@@ -65,7 +65,7 @@ final class MemberCommands {
     }
 
     private long awaitMembers(int count) {
-        return await(RARE_LOOK_NANOS, () -> this.hub.members().size() == count && !this.hub.isPartitioned()
+        return await(SLOW_POLL_NANOS, () -> this.hub.members().size() == count && !this.hub.isPartitioned()
                 && this.hazelcast.getPartitionService().isClusterSafe());
     }
 
@@ -76,7 +76,7 @@ final class MemberCommands {
             .toList();
         long began = Journal.now();
         parts(specs, perCall)
-            .forEach((part) -> this.hub.startAll(part, StartOptions.defaults().timeout(PATIENCE)).join().orThrow());
+            .forEach((part) -> this.hub.startAll(part, StartOptions.defaults().timeout(TIMEOUT)).join().orThrow());
         return began + " " + Journal.now();
     }
 
@@ -122,7 +122,7 @@ final class MemberCommands {
      */
     private static long awaitEach(int count, IntPredicate condition) {
         int[] next = { 0 };
-        return await(LOOK_NANOS, () -> {
+        return await(POLL_NANOS, () -> {
             while (next[0] < count && condition.test(next[0])) {
                 next[0]++;
             }
@@ -135,10 +135,10 @@ final class MemberCommands {
      * interval.
      */
     private static long await(long lookNanos, BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("Condition not met within " + PATIENCE);
+                throw new IllegalStateException("Condition not met within " + TIMEOUT);
             }
             LockSupport.parkNanos(lookNanos);
         }

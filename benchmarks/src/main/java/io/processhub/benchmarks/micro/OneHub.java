@@ -15,6 +15,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -24,7 +25,7 @@ public class OneHub {
 
     static final int CHILDREN = 10_000;
 
-    private static final long LOOK_NANOS = 10_000_000;
+    private static final long POLL_NANOS = 10_000_000;
 
     private @Nullable ConfigurableApplicationContext context;
 
@@ -47,7 +48,7 @@ public class OneHub {
         this.hub = started.getBean(ProcessHubOperations.class);
         List<ChildSpec> specs = IntStream.range(0, CHILDREN).mapToObj(OneHub::spec).toList();
         while (hub().isPartitioned()) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         hub().startAll(specs).join().orThrow();
         this.echo = hub().client(Echo.class, "c0");

@@ -39,7 +39,7 @@ public final class IgniteMember {
 
     private static final int PORTS = 9;
 
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private IgniteMember() {
     }
@@ -58,7 +58,7 @@ public final class IgniteMember {
             .on("members", (words) -> awaitMembers(ignite, Integer.parseInt(words.getFirst())))
             .on("start", (words) -> start(ignite, Integer.parseInt(words.get(1))))
             .on("leave", (_) -> Journal.now() + " " + left())
-            .obey(JOURNAL, (child) -> ignite.services().serviceProxy(child, Echo.class, false).echo("ping"));
+            .serve(JOURNAL, (child) -> ignite.services().serviceProxy(child, Echo.class, false).echo("ping"));
     }
 
     /**
@@ -91,7 +91,7 @@ public final class IgniteMember {
 
     private static long awaitMembers(Ignite ignite, int count) {
         while (ignite.cluster().forServers().nodes().size() != count) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         return Journal.now();
     }

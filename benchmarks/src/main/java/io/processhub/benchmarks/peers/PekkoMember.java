@@ -35,9 +35,9 @@ public final class PekkoMember {
 
     private static final int SHARDS = 40;
 
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
 
     private PekkoMember() {
     }
@@ -64,7 +64,7 @@ public final class PekkoMember {
             .on("members", (words) -> awaitMembers(cluster, Integer.parseInt(words.getFirst())))
             .on("start", (words) -> start(region, Integer.parseInt(words.get(1))))
             .on("leave", (_) -> Journal.now() + " " + left(system))
-            .obey(JOURNAL, (child) -> Patterns.ask(region, child, PATIENCE).toCompletableFuture().join());
+            .serve(JOURNAL, (child) -> Patterns.ask(region, child, ASK_TIMEOUT).toCompletableFuture().join());
     }
 
     /**
@@ -98,7 +98,7 @@ public final class PekkoMember {
     /** Wait until at least the given number of members is up. */
     private static long awaitMembers(Cluster cluster, int count) {
         while (up(cluster) < count) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
         return Journal.now();
     }

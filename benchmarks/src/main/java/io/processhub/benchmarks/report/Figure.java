@@ -26,11 +26,11 @@ public record Figure(String table, String what, String subject, int children, St
         return quantile(0.5);
     }
 
-    public double least() {
+    public double min() {
         return quantile(0);
     }
 
-    public double most() {
+    public double max() {
         return quantile(1);
     }
 

@@ -97,7 +97,8 @@ public final class Report {
         String load = (loads.length == 0) ? ""
                 : String.format(Locale.ROOT, "Load before each run: median %.1f, max %.1f. ",
                         Figure.quantile(loads, 0.5), Figure.quantile(loads, 1));
-        return this.machine.text() + "\n\n" + load + "Cells show the median (min – max; runs) and its ratio to the limit."
+        return this.machine.text() + "\n\n" + load
+                + "Cells show the median (min – max; runs) and its ratio to the limit."
                 + " For another commit, \"current\" is the per-run ratio of the current code to that commit, unless a run failed.\n\n"
                 + all.stream()
                     .collect(Collectors.groupingBy(Figure::table, LinkedHashMap::new, Collectors.toList()))

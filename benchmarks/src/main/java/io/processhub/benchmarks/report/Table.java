@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Markdown table with a row per measurement and a column per subject. The {@value
- * #LIMIT} column holds the machine's lower bound, to which the other columns are
+ * A Markdown table with a row per measurement and a column per subject. The
+ * {@value #LIMIT} column holds the machine's lower bound, to which the other columns are
  * compared. A column for another commit is compared with the current code, run by run.
  */
 final class Table {
@@ -38,7 +38,8 @@ final class Table {
     }
 
     String markdown() {
-        StringBuilder text = new StringBuilder("| measurement | children | unit | ").append(String.join(" | ", this.subjects))
+        StringBuilder text = new StringBuilder("| measurement | children | unit | ")
+            .append(String.join(" | ", this.subjects))
             .append(" |\n|---|---:|---|")
             .append("---|".repeat(this.subjects.size()))
             .append('\n');
@@ -59,7 +60,7 @@ final class Table {
         }
         Figure limit = figures.get(LIMIT);
         String times = (limit == null || figure == limit) ? "" : ", " + number(figure.median() / limit.median()) + " ×";
-        return "**" + number(figure.median()) + "** (" + number(figure.least()) + " – " + number(figure.most()) + "; "
+        return "**" + number(figure.median()) + "** (" + number(figure.min()) + " – " + number(figure.max()) + "; "
                 + figure.samples().size() + ")" + times + today(figure, figures.get(column.split("@", 2)[0]));
     }
 
@@ -70,7 +71,7 @@ final class Table {
     private String today(Figure earlier, @Nullable Figure today) {
         boolean arePairs = this.lines.keySet().stream().noneMatch((line) -> line.what().equals(Report.FAILED));
         if (!arePairs || today == null || today == earlier || today.samples().size() != earlier.samples().size()
-                || earlier.least() <= 0) {
+                || earlier.min() <= 0) {
             return "";
         }
         double[] ratios = IntStream.range(0, today.samples().size())

@@ -22,7 +22,7 @@ final class SampleMember implements AutoCloseable {
 
     private static final Path JARS = Path.of("..", "sample-app", "target");
 
-    private static final int LOOK_MILLIS = 100;
+    private static final int POLL_MILLIS = 100;
 
     private final HttpClient client = HttpClient.newHttpClient();
 
@@ -43,7 +43,7 @@ final class SampleMember implements AutoCloseable {
             .redirectOutput(logs.resolve("sample.log").toFile())
             .start();
         while (!answers()) {
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

@@ -15,7 +15,7 @@ import com.sun.net.httpserver.HttpServer;
 /** The monitored HTTP server, which counts each monitor's requests. */
 final class Target implements AutoCloseable {
 
-    private static final int LOOK_MILLIS = 1000;
+    private static final int POLL_MILLIS = 1000;
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -49,7 +49,7 @@ final class Target implements AutoCloseable {
     void awaitCalls(int least, SampleMember caller) throws InterruptedException {
         while (IntStream.range(0, this.calls.length()).anyMatch((i) -> this.calls.get(i) < least)) {
             caller.requireAlive();
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

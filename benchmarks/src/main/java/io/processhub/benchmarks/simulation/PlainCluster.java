@@ -47,23 +47,23 @@ public final class PlainCluster {
 
     private void tellMembers() {
         List<String> names = List.copyOf(this.members.keySet());
-        this.members.forEach((name, member) -> member.hear(new CoordinatorInput.NodesChanged(name, names)));
+        this.members.forEach((name, member) -> member.enqueue(new CoordinatorInput.NodesChanged(name, names)));
     }
 
     /** Return the total statistics of all members since the previous call. */
-    PlainMember.Deeds deeds() {
-        return this.members.values().stream().map(PlainMember::deeds).reduce(PlainMember.Deeds::and).orElseThrow();
+    PlainMember.Stats stats() {
+        return this.members.values().stream().map(PlainMember::stats).reduce(PlainMember.Stats::and).orElseThrow();
     }
 
     /** Deliver an input to the oldest member. */
     public void tell(CoordinatorInput signal) {
-        this.members.values().iterator().next().hear(signal);
+        this.members.values().iterator().next().enqueue(signal);
     }
 
     void send(String node, CoordinatorInput signal) {
         PlainMember member = this.members.get(node);
         if (member != null) {
-            member.hear(signal);
+            member.enqueue(signal);
         }
     }
 

@@ -27,18 +27,18 @@ final class PlainMember {
 
     private final HubCoordinator coordinator;
 
-    private List<CoordinatorInput> heard = new ArrayList<>();
+    private List<CoordinatorInput> inbox = new ArrayList<>();
 
-    private Deeds deeds = new Deeds(0, 0, 0, 0);
+    private Stats stats = new Stats(0, 0, 0, 0);
 
     /**
      * A member's statistics: messages sent, children started, and the total and maximum
      * decision time in nanoseconds.
      */
-    record Deeds(long sent, long started, long nanos, long longest) {
+    record Stats(long sent, long started, long nanos, long longest) {
 
-        Deeds and(Deeds more) {
-            return new Deeds(this.sent + more.sent(), this.started + more.started(), this.nanos + more.nanos(),
+        Stats and(Stats more) {
+            return new Stats(this.sent + more.sent(), this.started + more.started(), this.nanos + more.nanos(),
                     Math.max(this.longest, more.longest()));
         }
 
@@ -52,31 +52,31 @@ final class PlainMember {
                 new Member(new MemberId(name + "#1"), "", name), new RegistryView(), (kind) -> true, 0);
     }
 
-    void hear(CoordinatorInput signal) {
-        this.heard.add(signal);
+    void enqueue(CoordinatorInput signal) {
+        this.inbox.add(signal);
     }
 
     /** Return the statistics since the previous call. */
-    Deeds deeds() {
-        Deeds last = this.deeds;
-        this.deeds = new Deeds(0, 0, 0, 0);
+    Stats stats() {
+        Stats last = this.stats;
+        this.stats = new Stats(0, 0, 0, 0);
         return last;
     }
 
     /** Process all queued inputs and return whether they produced any effects. */
     boolean decide(Instant now) {
         if (!now.isBefore(this.coordinator.nextTick())) {
-            hear(new CoordinatorInput.Tick());
+            enqueue(new CoordinatorInput.Tick());
         }
-        if (this.heard.isEmpty()) {
+        if (this.inbox.isEmpty()) {
             return false;
         }
-        List<CoordinatorInput> signals = this.heard;
-        this.heard = new ArrayList<>();
+        List<CoordinatorInput> signals = this.inbox;
+        this.inbox = new ArrayList<>();
         long began = System.nanoTime();
         List<Effect> effects = this.coordinator.on(signals, now);
         long took = System.nanoTime() - began;
-        this.deeds = this.deeds.and(new Deeds(0, 0, took, took));
+        this.stats = this.stats.and(new Stats(0, 0, took, took));
         effects.forEach(this::perform);
         return !effects.isEmpty();
     }
@@ -84,27 +84,27 @@ final class PlainMember {
     private void perform(Effect effect) {
         switch (effect) {
             case Effect.CallMap call ->
-                hear(new CoordinatorInput.MapAnswered(call.call(), this.cluster.apply(call.commands())));
+                enqueue(new CoordinatorInput.MapResponse(call.call(), this.cluster.apply(call.commands())));
             case Effect.Send send -> {
-                this.deeds = this.deeds.and(new Deeds(1, 0, 0, 0));
+                this.stats = this.stats.and(new Stats(1, 0, 0, 0));
                 this.cluster.send(send.node(), new CoordinatorInput.Received(send.message()));
             }
             case Effect.StartChild start -> {
-                this.deeds = this.deeds.and(new Deeds(0, 1, 0, 0));
-                hear(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(),
+                this.stats = this.stats.and(new Stats(0, 1, 0, 0));
+                enqueue(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(),
                         start.claim().incarnation()));
             }
-            case Effect.StopChild stop -> hear(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(),
+            case Effect.StopChild stop -> enqueue(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(),
                     stop.incarnation(), new ExitReason.Stopped()));
-            case Effect.FreezeChild freeze -> hear(new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(),
+            case Effect.FreezeChild freeze -> enqueue(new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(),
                     freeze.incarnation(), new ExitReason.Stopped()));
-            case Effect.PrepareChild prepare -> hear(new CoordinatorInput.ChildPrepared(prepare.spec().key(), null));
-            case Effect.ScanMap _ -> hear(new CoordinatorInput.Scanned(List.of(), List.of(), List.of()));
-            case Effect.GoOn _ -> hear(new CoordinatorInput.Tick());
+            case Effect.PrepareChild prepare -> enqueue(new CoordinatorInput.ChildPrepared(prepare.spec().key(), null));
+            case Effect.ScanMap _ -> enqueue(new CoordinatorInput.Scanned(List.of(), List.of(), List.of()));
+            case Effect.ContinueWork _ -> enqueue(new CoordinatorInput.Tick());
             case Effect.Renewed _, Effect.Limit _, Effect.CompleteStart _, Effect.CompleteStop _, Effect.CompleteMove _,
-                    Effect.CompleteUpdate _, Effect.Report _, Effect.Note _, Effect.Warning _, Effect.RemoveNode _,
-                    Effect.Tell _, Effect.Drained _, Effect.DiscardPrepared _, Effect.ChangeClaim _,
-                    Effect.OfferState _, Effect.AskArbiter _ ->
+                    Effect.CompleteUpdate _, Effect.LogFailure _, Effect.LogInfo _, Effect.LogWarning _,
+                    Effect.RemoveNode _, Effect.PublishEvent _, Effect.Drained _, Effect.DiscardPrepared _,
+                    Effect.ChangeClaim _, Effect.OfferState _, Effect.CallArbiter _ ->
                 {
                 }
         }

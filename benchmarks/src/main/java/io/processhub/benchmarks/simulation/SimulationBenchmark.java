@@ -32,24 +32,24 @@ public final class SimulationBenchmark {
     public static void measure(Options options, Report report) throws IOException {
         for (int run = 0; run < options.number("runs"); run++) {
             for (int members : options.numbers("members")) {
-                play(members, options.number("children"), report);
+                simulate(members, options.number("children"), report);
                 report.write();
             }
         }
     }
 
-    private static void play(int members, int children, Report report) {
+    private static void simulate(int members, int children, Report report) {
         PlainCluster cluster = new PlainCluster();
         List<ChildSpec> specs = IntStream.range(0, children)
             .mapToObj((i) -> ChildSpec.of("c" + i, "idle", Json.NULL))
             .toList();
         Consumer<String> note = (what) -> {
             cluster.run(LONG_ENOUGH);
-            add(report, what, members + " members simulated", children, cluster.deeds());
+            add(report, what, members + " members simulated", children, cluster.stats());
         };
         cluster.join(members);
         cluster.run(LONG_ENOUGH);
-        cluster.deeds();
+        cluster.stats();
         note.accept("idle for 10 s");
         cluster.tell(new CoordinatorInput.Start(1, specs, List.of(), true, LONG_ENOUGH));
         note.accept("start of all children");
@@ -59,7 +59,7 @@ public final class SimulationBenchmark {
         note.accept("crash of one member");
     }
 
-    private static void add(Report report, String what, String subject, int children, PlainMember.Deeds deeds) {
+    private static void add(Report report, String what, String subject, int children, PlainMember.Stats deeds) {
         report.add(what + ": messages", subject, children, "", (double) deeds.sent());
         report.add(what + ": children started", subject, children, "", (double) deeds.started());
         report.add(what + ": decision time of all members", subject, children, "ms", deeds.nanos() / 1e6);

@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationEventPublisher;
  */
 public final class AuditTrail {
 
-    private static final String NOBODY = "anonymous";
+    private static final String ANONYMOUS = "anonymous";
 
     private final ApplicationEventPublisher publisher;
 
@@ -36,7 +36,7 @@ public final class AuditTrail {
      * @param members the cluster size, if any
      * @param weight the weight, if any
      */
-    public record Deed(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
+    public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight) {
 
         private Map<String, @Nullable Object> data() {
@@ -52,7 +52,8 @@ public final class AuditTrail {
 
     }
 
-    public void write(SecurityContext context, String operation, Deed deed, WebEndpointResponse<Object> answer) {
+    public void write(SecurityContext context, String operation, ActionParameters deed,
+            WebEndpointResponse<Object> answer) {
         Map<String, @Nullable Object> data = deed.data();
         data.put("status", answer.getStatus());
         if (answer.getBody() instanceof Problem problem) {
@@ -68,7 +69,7 @@ public final class AuditTrail {
     /** Return the name of the principal, or {@code anonymous} if there is none. */
     public static String name(SecurityContext context) {
         Principal principal = context.getPrincipal();
-        return (principal == null) ? NOBODY : principal.getName();
+        return (principal == null) ? ANONYMOUS : principal.getName();
     }
 
 }

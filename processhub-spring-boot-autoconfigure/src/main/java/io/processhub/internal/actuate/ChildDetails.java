@@ -34,14 +34,14 @@ public record ChildDetails(String id, String type, @Nullable Object args, Collec
     public record Restart(RestartPolicy.Mode mode, int maxRestarts, String within) {
     }
 
-    public static ChildDetails of(OperatedHub hub, ChildRecord row, ShownValues values) {
+    public static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
         PlacementReport whereabouts = new PlacementReport(hub);
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
         return new ChildDetails(row.key().value(), spec.type(), values.args(spec.args()), spec.tags(),
                 values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(), row.epoch(),
                 ChildPage.Replica.of(row), owners.stream().map(MemberId::value).toList(), whereabouts.why(row, owners),
-                hub.members().monitor().blocked(row.key()::equals, MAX_STACKS));
+                hub.localHub().monitor().blocked(row.key()::equals, MAX_STACKS));
     }
 
     private static @Nullable Restart restart(@Nullable RestartPolicy policy) {

@@ -51,7 +51,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
 
     /** Return the page of children that match the query. */
     public static ChildPage of(OperatedHub hub, Query query) {
-        int limit = query.rows();
+        int limit = query.pageSize();
         List<ChildRecord> found = find(hub, query);
         if (found.isEmpty() && query.member() != null && isUnknown(query.member(), hub)) {
             throw Query.unknownMember("member", query.member(), hub.hub().members());
@@ -65,7 +65,8 @@ public record ChildPage(List<Row> children, @Nullable String next) {
      * has ended.
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
-        return Optional.ofNullable(hub.members().registry().row(key)).filter((row) -> !row.isRemoved() || isStuck(row));
+        return Optional.ofNullable(hub.localHub().registry().row(key))
+            .filter((row) -> !row.isRemoved() || isStuck(row));
     }
 
     private static boolean isStuck(ChildRecord row) {
@@ -77,7 +78,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     }
 
     private static List<ChildRecord> find(OperatedHub hub, Query query) {
-        String state = query.wantedState();
+        String state = query.stateFilter();
         String after = query.afterOrFirst();
         List<ChildRecord> found = new ArrayList<>();
         Consumer<ChildRecord> look = (row) -> {
@@ -100,7 +101,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             return hub.hub().registry().withTag(query.tag());
         }
         if (query.member() == null && query.state() == null) {
-            return hub.hub().registry().list(null, query.afterOrFirst(), query.rows() + 1);
+            return hub.hub().registry().list(null, query.afterOrFirst(), query.pageSize() + 1);
         }
         List<ChildRecord> all = new ArrayList<>();
         hub.hub().registry().forEach((row) -> {

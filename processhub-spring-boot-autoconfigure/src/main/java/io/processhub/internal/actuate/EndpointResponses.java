@@ -26,11 +26,11 @@ public final class EndpointResponses {
         try {
             return new WebEndpointResponse<>(body.get(), status);
         }
-        catch (RefusedRequestException ex) {
+        catch (RejectedRequestException ex) {
             return problem(ex.status(), ex);
         }
         catch (NoQuorumException | HubNotRunningException ex) {
-            return problem(RefusedRequestException.UNAVAILABLE, ex);
+            return problem(RejectedRequestException.UNAVAILABLE, ex);
         }
         catch (IllegalArgumentException ex) {
             return problem(BAD_REQUEST, ex);
@@ -45,9 +45,9 @@ public final class EndpointResponses {
     private static String title(int status) {
         return switch (status) {
             case BAD_REQUEST -> "Bad Request";
-            case RefusedRequestException.NOT_FOUND -> "Not Found";
-            case RefusedRequestException.CONFLICT -> "Conflict";
-            case RefusedRequestException.TIMED_OUT -> "Gateway Timeout";
+            case RejectedRequestException.NOT_FOUND -> "Not Found";
+            case RejectedRequestException.CONFLICT -> "Conflict";
+            case RejectedRequestException.TIMED_OUT -> "Gateway Timeout";
             default -> "Service Unavailable";
         };
     }

@@ -54,7 +54,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             case "resume-moves" -> pauseMoves(false);
             case "rebalance" -> rebalance();
             case "reset-cluster-size" -> resetClusterSize();
-            default -> throw new RefusedRequestException(RefusedRequestException.NOT_FOUND, "operation: " + operation
+            default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND, "operation: " + operation
                     + " (expected: one of " + KNOWN + ")" + Suggestion.didYouMean(operation, KNOWN));
         };
     }
@@ -69,7 +69,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             spec = spec.tag(tag.strip());
         }
         StartResult result = await(this.hub.operations().start(spec));
-        result.errors().forEach(HubActions::refuse);
+        result.errors().forEach(HubActions::reject);
         return Map.of("id", key.value(), "startedOn",
                 result.started().getOrDefault(key, List.of()).stream().map((claim) -> claim.member().value()).toList());
     }
@@ -77,7 +77,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     private Object stop() {
         ChildKey key = key();
         StopResult result = await(this.hub.operations().stop(key.value()));
-        result.errors().forEach(HubActions::refuse);
+        result.errors().forEach(HubActions::reject);
         return Map.of("id", key.value(), "stoppedOn",
                 result.stopped().getOrDefault(key, List.of()).stream().map(MemberId::value).toList());
     }
@@ -95,17 +95,17 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         }
     }
 
-    private static void refuse(ChildError error) {
+    private static void reject(ChildError error) {
         if (error instanceof ChildError.UnknownType || error instanceof ChildError.InvalidArgs) {
             throw new IllegalArgumentException(error.message());
         }
-        throw new RefusedRequestException(switch (error) {
-            case ChildError.NotFound _ -> RefusedRequestException.NOT_FOUND;
-            case ChildError.NoQuorum _, ChildError.NotStored _ -> RefusedRequestException.UNAVAILABLE;
-            case ChildError.TimedOut _ -> RefusedRequestException.TIMED_OUT;
+        throw new RejectedRequestException(switch (error) {
+            case ChildError.NotFound _ -> RejectedRequestException.NOT_FOUND;
+            case ChildError.NoQuorum _, ChildError.NotStored _ -> RejectedRequestException.UNAVAILABLE;
+            case ChildError.TimedOut _ -> RejectedRequestException.TIMED_OUT;
             case ChildError.AlreadyExists _, ChildError.Duplicate _, ChildError.UnknownType _, ChildError.InvalidArgs _,
                     ChildError.Refused _ ->
-                RefusedRequestException.CONFLICT;
+                RejectedRequestException.CONFLICT;
         }, error.message());
     }
 
@@ -113,7 +113,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         ChildKey key = key();
         ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> notFound(key));
         if (row.claims().isEmpty()) {
-            throw new RefusedRequestException(RefusedRequestException.CONFLICT,
+            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
@@ -131,7 +131,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             await(this.hub.operations().move(key.value(), target));
         }
         catch (ChildMoveException ex) {
-            throw new RefusedRequestException(RefusedRequestException.CONFLICT, String.valueOf(ex.getMessage()));
+            throw new RejectedRequestException(RejectedRequestException.CONFLICT, String.valueOf(ex.getMessage()));
         }
         return Map.of("id", key.value(), "member", target.value());
     }
@@ -144,14 +144,14 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object cordon(boolean on) {
         MemberId target = target();
-        this.hub.members().cordon(target, on);
+        this.hub.localHub().cordon(target, on);
         return Map.of("member", target.value(), "cordoned", on);
     }
 
     private Object changeWeight() {
         MemberId target = target();
         double share = Query.number((this.weight == null) ? "not set" : this.weight);
-        this.hub.members().changeWeight(target, share);
+        this.hub.localHub().changeWeight(target, share);
         return Map.of("member", target.value(), "weight", share);
     }
 
@@ -174,12 +174,12 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                 held.add(row.key());
             }
         });
-        this.hub.members().drain(target);
+        this.hub.localHub().drain(target);
         return Map.of("draining", target.value(), "children", held.size());
     }
 
-    public static RefusedRequestException notFound(ChildKey key) {
-        return new RefusedRequestException(RefusedRequestException.NOT_FOUND, new ChildError.NotFound(key).message());
+    public static RejectedRequestException notFound(ChildKey key) {
+        return new RejectedRequestException(RejectedRequestException.NOT_FOUND, new ChildError.NotFound(key).message());
     }
 
     private Object resetClusterSize() {

@@ -24,15 +24,15 @@ public final class HubInfoContributor implements InfoContributor {
     @Override
     public void contribute(Info.Builder builder) {
         Map<String, Object> all = new LinkedHashMap<>();
-        this.hubs.forEach((parts) -> all.put(parts.profile().hubId(), details(parts)));
+        this.hubs.forEach((parts) -> all.put(parts.configSummary().hubId(), details(parts)));
         builder.withDetail("processhub", all);
     }
 
     private static Map<String, Object> details(HubParts parts) {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("member", parts.hub().localMember().id().value());
-        details.put("strategies", parts.profile().strategies());
-        details.put("expectedFailover", parts.profile().expectedFailover());
+        details.put("strategies", parts.configSummary().strategies());
+        details.put("expectedFailover", parts.configSummary().expectedFailover());
         return details;
     }
 

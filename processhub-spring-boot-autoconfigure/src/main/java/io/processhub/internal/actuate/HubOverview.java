@@ -30,8 +30,8 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     public static HubOverview of(OperatedHub operated) {
         Hub hub = operated.hub();
         return new HubOverview(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.members().size(),
-                hub.registry().size(), hub.quorum(), operated.profile().strategies(),
-                operated.profile().expectedFailover(), operated.members().monitor().blocked((_) -> true, MAX_STACKS));
+                hub.registry().size(), hub.quorum(), operated.config().strategies(),
+                operated.config().expectedFailover(), operated.localHub().monitor().blocked((_) -> true, MAX_STACKS));
     }
 
     /** All hubs of this application. */
@@ -88,7 +88,7 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
         Hub hub = operated.hub();
         Map<MemberId, Integer> held = held(hub);
         Map<MemberId, Double> shares = hub.ownership().shares(hub.members());
-        return new Ring(operated.profile().distribution(),
+        return new Ring(operated.config().distribution(),
                 hub.members()
                     .stream()
                     .map((member) -> new Place(member.id().value(), member.weight(), member.status(),

@@ -27,17 +27,17 @@ public final class MoveJournal {
 
     @EventListener
     void left(PayloadApplicationEvent<ProcessHubEvent.MemberLeft> event) {
-        from(event).hear(event.getPayload());
+        from(event).onEvent(event.getPayload());
     }
 
     @EventListener
     void moved(PayloadApplicationEvent<ProcessHubEvent.ChildMoved> event) {
-        from(event).hear(event.getPayload());
+        from(event).onEvent(event.getPayload());
     }
 
     @EventListener
     void started(PayloadApplicationEvent<ProcessHubEvent.ChildStarted> event) {
-        from(event).hear(event.getPayload());
+        from(event).onEvent(event.getPayload());
     }
 
     private RecentMoves from(PayloadApplicationEvent<?> event) {

@@ -38,8 +38,8 @@ public record MovePage(String migration, List<Move> moves) {
     }
 
     public static MovePage of(OperatedHub hub, RecentMoves moves, Query query) {
-        return new MovePage(hub.profile().strategies().getOrDefault("migration", ""),
-                moves.list((move) -> isOf(query, move), query.rows()));
+        return new MovePage(hub.config().strategies().getOrDefault("migration", ""),
+                moves.list((move) -> isOf(query, move), query.pageSize()));
     }
 
     private static boolean isOf(Query query, ChildMoved move) {

@@ -9,19 +9,19 @@ import io.processhub.internal.hub.LocalHub;
 /**
  * The views of one hub that the endpoint needs.
  *
- * @param profile a summary of the hub's settings
+ * @param config a summary of the hub's settings
  * @param hub the hub's state on this member
  * @param operations the hub's application API
- * @param members the hub's internal API, for actions on a specific member
+ * @param localHub the hub's internal API, for actions on a specific member
  */
-public record OperatedHub(HubConfigSummary profile, Hub hub, ProcessHubOperations operations, LocalHub members) {
+public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations operations, LocalHub localHub) {
 
     public static OperatedHub of(HubParts parts) {
-        return new OperatedHub(parts.profile(), parts.hub(), parts.operations(), parts.hub());
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub());
     }
 
     public String id() {
-        return this.profile.hubId();
+        return this.config.hubId();
     }
 
 }

@@ -52,7 +52,8 @@ final class PlacementReport {
 
     String why(ChildRecord row, List<MemberId> owners) {
         if (row.isRemoved()) {
-            return "The child was stopped but is still running on " + names(row.claims().stream().map(Claim::member).toList())
+            return "The child was stopped but is still running on "
+                    + names(row.claims().stream().map(Claim::member).toList())
                     + ". It is removed when it ends. The member's log shows its stack trace.";
         }
         List<String> sentences = new ArrayList<>();
@@ -64,17 +65,17 @@ final class PlacementReport {
                     + "). Children stay where they are until it returns a result.");
         }
         else if (owners.isEmpty()) {
-            sentences.add(nobody(row));
+            sentences.add(explainNoOwner(row));
         }
-        row.claims().forEach((claim) -> sentences.add(place(claim, owners) + fate(claim)));
+        row.claims().forEach((claim) -> sentences.add(explainPlacement(claim, owners) + explainState(claim)));
         if (row.claims().isEmpty()) {
             sentences.add("No member holds the child" + (owners.isEmpty() ? "." : ". It is assigned to " + names(owners)
-            + " by " + strategy() + " and starts there as soon as it is claimed."));
+                    + " by " + strategy() + " and starts there as soon as it is claimed."));
         }
         return String.join(" ", sentences);
     }
 
-    private String nobody(ChildRecord row) {
+    private String explainNoOwner(ChildRecord row) {
         if (this.members.stream().noneMatch(Member::isUp)) {
             return "No member currently accepts children.";
         }
@@ -88,16 +89,17 @@ final class PlacementReport {
     }
 
     @SuppressWarnings("deprecation")
-    private String place(Claim claim, List<MemberId> owners) {
+    private String explainPlacement(Claim claim, List<MemberId> owners) {
         MemberId holder = claim.member();
         String here = ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + holder;
         if (this.members.stream().noneMatch((member) -> member.id().equals(holder))) {
-            return "The holder " + holder + " is not visible to this member; " + (owners.isEmpty() ? "the child is waiting for an owner"
-            : names(owners) + " will take the child over once the holder is confirmed to be down");
+            return "The holder " + holder + " is not visible to this member; "
+                    + (owners.isEmpty() ? "the child is waiting for an owner"
+                            : names(owners) + " will take the child over once the holder is confirmed to be down");
         }
         if (owners.contains(holder)) {
             return here + " because " + strategy() + " selects that member as its owner (members accepting children: "
-            + this.members.stream().filter(Member::isUp).count() + ")";
+                    + this.members.stream().filter(Member::isUp).count() + ")";
         }
         if (this.members.stream()
             .anyMatch((member) -> member.id().equals(holder) && member.status() == Member.Status.CORDONED)) {
@@ -105,14 +107,16 @@ final class PlacementReport {
         }
         if (this.members.stream().anyMatch((member) -> member.id().equals(holder) && member.isUp())
                 && Succession.taking(this.members).stream().noneMatch((member) -> member.id().equals(holder))) {
-            return here + " until that member leaves, because a member with a newer application version is replacing it";
+            return here
+                    + " until that member leaves, because a member with a newer application version is replacing it";
         }
-        return here + (owners.isEmpty() ? "" : " although " + strategy() + " assigns it to " + names(owners)
-        + ". Either it is about to move there, or it was moved away manually or after repeated failures"
-        + " and returns when members join or leave, or after a rebalance");
+        return here + (owners.isEmpty() ? ""
+                : " although " + strategy() + " assigns it to " + names(owners)
+                        + ". Either it is about to move there, or it was moved away manually or after repeated failures"
+                        + " and returns when members join or leave, or after a rebalance");
     }
 
-    private static String fate(Claim claim) {
+    private static String explainState(Claim claim) {
         String error = (claim.error() != null) ? ": " + claim.error() : "";
         return switch (claim.state()) {
             case RUNNING -> ".";
@@ -124,7 +128,7 @@ final class PlacementReport {
     }
 
     private String strategy() {
-        return this.hub.profile().distribution();
+        return this.hub.config().distribution();
     }
 
     private static String names(List<MemberId> owners) {

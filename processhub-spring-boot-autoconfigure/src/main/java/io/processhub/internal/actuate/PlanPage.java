@@ -36,7 +36,7 @@ public record PlanPage(int children, int moving, Map<String, Integer> gains, Map
     }
 
     public static PlanPage of(OperatedHub hub, Query query) {
-        int limit = query.rows();
+        int limit = query.pageSize();
         Plan plan = hub.operations().plan(query.change(hub.hub().members()));
         List<Plan.Move> rest = plan.moves()
             .stream()

@@ -40,7 +40,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
 
     private static final Pattern ADDRESS = Pattern.compile("\\S+:\\d{1,5}");
 
-    int rows() {
+    int pageSize() {
         if (this.limit == null) {
             return DEFAULT_LIMIT;
         }
@@ -61,7 +61,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     }
 
     /** Return the normalized state filter, or {@code null} if there is none. */
-    @Nullable String wantedState() {
+    @Nullable String stateFilter() {
         if (this.state == null) {
             return null;
         }

@@ -17,14 +17,14 @@ import io.processhub.ProcessHubEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retains the last {@value #KEPT} moves of a hub that this member has observed, between
- * any members. This class is thread-safe.
+ * Retains the last {@value #MAX_MOVES} moves of a hub that this member has observed,
+ * between any members. This class is thread-safe.
  */
 final class RecentMoves {
 
-    static final int KEPT = 1000;
+    static final int MAX_MOVES = 1000;
 
-    private static final int MEMBERS_KEPT = 100;
+    private static final int MAX_DEPARTED_MEMBERS = 100;
 
     private final InstantSource clock;
 
@@ -60,14 +60,14 @@ final class RecentMoves {
 
     }
 
-    synchronized void hear(ProcessHubEvent.MemberLeft event) {
+    synchronized void onEvent(ProcessHubEvent.MemberLeft event) {
         this.left.put(event.member().id(), this.clock.instant());
-        if (this.left.size() > MEMBERS_KEPT) {
+        if (this.left.size() > MAX_DEPARTED_MEMBERS) {
             this.left.remove(this.left.keySet().iterator().next());
         }
     }
 
-    synchronized void hear(ProcessHubEvent.ChildMoved event) {
+    synchronized void onEvent(ProcessHubEvent.ChildMoved event) {
         Entry entry = new Entry(event, this.clock.instant());
         this.newestFirst.addFirst(entry);
         if (event.promoted()) {
@@ -76,7 +76,7 @@ final class RecentMoves {
         else {
             this.arriving.put(event.key(), entry);
         }
-        if (this.newestFirst.size() > KEPT) {
+        if (this.newestFirst.size() > MAX_MOVES) {
             Entry oldest = this.newestFirst.removeLast();
             this.arriving.remove(oldest.move.key(), oldest);
         }
@@ -86,7 +86,7 @@ final class RecentMoves {
      * Record the duration of a move. This event is published only on the destination
      * member.
      */
-    synchronized void hear(ProcessHubEvent.ChildStarted event) {
+    synchronized void onEvent(ProcessHubEvent.ChildStarted event) {
         Entry entry = this.arriving.get(event.key());
         if (entry != null && entry.move.epoch() == event.epoch()) {
             this.arriving.remove(event.key());

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class UnhealthyChildren {
 
     /** The maximum number of IDs in one health detail. The endpoint lists all of them. */
-    private static final int MOST_NAMES = 10;
+    private static final int MAX_NAMES = 10;
 
     /** The incarnation from which a child with an error counts as failing repeatedly. */
-    private static final int AGAIN = 3;
+    private static final int REPEATED_FAILURE_THRESHOLD = 3;
 
     private final List<String> restarting = new ArrayList<>();
 
@@ -89,7 +89,7 @@ public final class UnhealthyChildren {
             // between failures.
             this.restarting.add(name);
             this.lastError = claim.error();
-            this.failing += (claim.incarnation() >= AGAIN) ? 1 : 0;
+            this.failing += (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD) ? 1 : 0;
         }
     }
 
@@ -123,7 +123,7 @@ public final class UnhealthyChildren {
         if (!children.isEmpty()) {
             Map<String, Object> detail = new LinkedHashMap<>();
             detail.put("count", children.size());
-            detail.put("children", children.stream().limit(MOST_NAMES).toList());
+            detail.put("children", children.stream().limit(MAX_NAMES).toList());
             if (text != null) {
                 detail.put(more, text);
             }

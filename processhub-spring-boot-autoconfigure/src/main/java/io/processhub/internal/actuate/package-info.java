@@ -1,7 +1,7 @@
 /**
  * Implementation of the Actuator endpoint, health details and info contribution. The
- * entry points are {@link io.processhub.actuate.ProcessHubEndpoint} and {@link
- * io.processhub.actuate.HubHealthIndicator}.
+ * entry points are {@link io.processhub.actuate.ProcessHubEndpoint} and
+ * {@link io.processhub.actuate.HubHealthIndicator}.
  * <p>
  * Design decisions:
  * <ul>

@@ -64,7 +64,7 @@ enum BeanSwitch {
 
     /** Return whether another value at run time would be ignored by these beans. */
     boolean isFixedIn(ConfigurableListableBeanFactory beans, Environment environment) {
-        boolean hasHub = beans.getBeanNamesForType(OwnMember.class, true, false).length > 0;
+        boolean hasHub = beans.getBeanNamesForType(ManagedMember.class, true, false).length > 0;
         Predicate<String> present = (name) -> hasHub && ClassUtils.isPresent(name, beans.getBeanClassLoader());
         return switch (this) {
             // If it is on and there is no hub, the auto-configuration is excluded.

@@ -9,7 +9,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.durability.JdbcArbiter;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -49,13 +49,13 @@ public final class DatabaseArbitration {
         }
         ClassLoader classes = ClassUtils.getDefaultClassLoader();
         if (!ClassUtils.isPresent(JDBC, classes)) {
-            throw refused("Spring JDBC is not on the class path",
+            throw startFailure("Spring JDBC is not on the class path",
                     "Add org.springframework.boot:spring-boot-starter-jdbc to the application's dependencies", null);
         }
         return Jdbc.arbiter(properties.durability(), settings, beans, ClassUtils.isPresent(HIKARI, classes));
     }
 
-    private static HubStartException refused(String problem, String action, @Nullable Throwable cause) {
+    private static HubStartException startFailure(String problem, String action, @Nullable Throwable cause) {
         return new HubStartException(STRATEGY + " uses a database as arbiter, but " + problem + ".",
                 action + ", or choose another strategy.", cause);
     }
@@ -68,14 +68,15 @@ public final class DatabaseArbitration {
             DataSource database = beans.getBeanProvider(DataSource.class).getIfUnique();
             if (database == null) {
                 List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
-                throw names.isEmpty() ? refused("there is no DataSource", "Set spring.datasource.url", null)
-                        : refused("there are several DataSources and none is @Primary: " + String.join(", ", names),
+                throw names.isEmpty() ? startFailure("there is no DataSource", "Set spring.datasource.url", null)
+                        : startFailure(
+                                "there are several DataSources and none is @Primary: " + String.join(", ", names),
                                 "Mark one of them with @Primary", null);
             }
             // Spring Boot runs schema initializers before it creates these beans.
             beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
             });
-            DurableTables tables = Setting.under(DurableDatabase.PREFIX, properties::toTables);
+            DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
             return new JdbcArbiter(hikari ? UnpooledHikariDataSource.ifEquivalent(database, tables, answers) : database,
                     tables, TestRows.idForArbiter(settings.hubId(), database, tables, beans),
@@ -85,11 +86,11 @@ public final class DatabaseArbitration {
         /** Create or verify the table, and return whether the database is reachable. */
         private static boolean prepare(DurabilityProperties properties, DurableTables tables, DataSource database) {
             try (StartupWait _ = StartupWait.begin("for the database of " + STRATEGY)) {
-                if (DurableDatabase.isCreated(properties, database)) {
+                if (DurableDatabase.shouldCreateSchema(properties, database)) {
                     tables.createForArbiter(database);
                 }
                 if (tables.isArbiterMissingFrom(database)) {
-                    throw refused("the database has no table " + tables.prefix() + "RULING",
+                    throw startFailure("the database has no table " + tables.prefix() + "RULING",
                             "Set " + DurableDatabase.PREFIX
                                     + ".initialize-schema to always, or create the table with the"
                                     + " script io/processhub/durability/arbiter-*.sql in the ProcessHub jar",
@@ -102,7 +103,7 @@ public final class DatabaseArbitration {
                 return true;
             }
             catch (UnsupportedDatabaseException ex) {
-                throw refused(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
+                throw startFailure(String.valueOf(ex.getMessage()), "Point the DataSource at a supported database", ex);
             }
             catch (DataAccessException | IllegalStateException ex) {
                 log.warn("The arbiter database for {} is unreachable. No children run until it responds: {}", STRATEGY,

@@ -8,7 +8,7 @@ import javax.sql.DataSource;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
-import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
@@ -24,10 +24,10 @@ import org.springframework.jdbc.core.JdbcOperations;
 /**
  * The application's database and the tables that store durable children.
  *
- * @param timeLimit the timeout for database operations
+ * @param timeout the timeout for database operations
  * @param hubId the {@code hub_id} of the hub's rows
  */
-record DurableDatabase(DataSource source, DurableTables tables, Duration timeLimit, String hubId) {
+record DurableDatabase(DataSource source, DurableTables tables, Duration timeout, String hubId) {
 
     static final String PREFIX = "processhub.durability";
 
@@ -47,10 +47,10 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
         // them before it creates these beans.
         beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
         });
-        DurableTables tables = Setting.under(PREFIX, properties::toTables);
-        Duration limit = Setting.under(PREFIX, properties::checkedTimeLimit);
+        DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
+        Duration limit = PropertyValidation.under(PREFIX, properties::checkedTimeLimit);
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
-            if (isCreated(properties, database)) {
+            if (shouldCreateSchema(properties, database)) {
                 tables.create(database);
             }
             requireTables(tables, database);
@@ -68,7 +68,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeLim
         return new DurableDatabase(database, tables, limit, TestRows.idForChildren(hubId, database, tables, beans));
     }
 
-    static boolean isCreated(DurabilityProperties properties, DataSource database) {
+    static boolean shouldCreateSchema(DurabilityProperties properties, DataSource database) {
         return switch (properties.initializeSchema()) {
             case EMBEDDED -> DurableTables.isEmbedded(database);
             case ALWAYS -> true;

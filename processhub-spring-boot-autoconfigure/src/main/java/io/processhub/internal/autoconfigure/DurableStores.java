@@ -14,7 +14,7 @@ import io.processhub.runtime.RegistryStore;
  */
 record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay) {
 
-    void keep(Config config, String hubId) {
+    void addTo(Config config, String hubId) {
         HazelcastConfigs.store(config, hubId, this.registry);
         HazelcastConfigs.store(config, hubId, this.states, this.checkpointDelay);
     }

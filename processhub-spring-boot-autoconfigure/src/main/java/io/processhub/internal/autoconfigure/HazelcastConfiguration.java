@@ -11,7 +11,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
@@ -52,11 +52,11 @@ public class HazelcastConfiguration {
     }
 
     @Bean
-    OwnMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
-            Joining joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
+    ManagedMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
+            JoinConfigurer joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
             Environment environment) {
-        return new OwnMember(() -> {
+        return new ManagedMember(() -> {
             // Validate the properties of all hubs before the member joins a cluster.
             List<HubSettings> hubs = settings.orderedStream().toList();
             children.orderedStream().forEach(StaticChildren::specs);
@@ -69,7 +69,7 @@ public class HazelcastConfiguration {
                 return starter.start(applications);
             }
             Config config = complete(joining.config(), maps, properties);
-            if (isToTellAll(environment)) {
+            if (isVerboseLoggingEnabled(environment)) {
                 HazelcastConfigs.tellAll(config);
             }
             LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
@@ -79,30 +79,30 @@ public class HazelcastConfiguration {
 
     @Bean(name = OWN, defaultCandidate = false, destroyMethod = "")
     @ConditionalOnMissingBean(HazelcastInstance.class)
-    HazelcastInstance processHubHazelcastInstance(OwnMember own) {
+    HazelcastInstance processHubHazelcastInstance(ManagedMember own) {
         return own.get();
     }
 
     @Bean
-    Joining processHubJoining(ProcessHubProperties properties, Environment environment, ListableBeanFactory beans,
-            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
-        return new Joining(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host);
+    JoinConfigurer processHubJoining(ProcessHubProperties properties, Environment environment,
+            ListableBeanFactory beans, ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
+        return new JoinConfigurer(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host);
     }
 
     @Bean
-    MinMembersBarrier processHubGathering(ProcessHubProperties properties, Joining joining,
+    MinMembersBarrier processHubGathering(ProcessHubProperties properties, JoinConfigurer joining,
             ObjectProvider<HubNode> nodes, ApplicationContext context) {
         HubNode any = nodes.stream().findFirst().orElseThrow();
         if (properties.cluster().secret() != null) {
             any.requireSecret();
         }
         return new MinMembersBarrier(() -> any.hazelcast().getCluster().getMembers().size(),
-                properties.cluster().join().minMembers(), joining.longestWait(),
+                properties.cluster().join().minMembers(), joining.maxWait(),
                 () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT));
     }
 
     /** Return whether a Hazelcast logger is set to a level below {@code WARN}. */
-    private static boolean isToTellAll(Environment environment) {
+    private static boolean isVerboseLoggingEnabled(Environment environment) {
         Map<String, String> levels = Binder.get(environment)
             .bind("logging.level", Bindable.mapOf(String.class, String.class))
             .orElse(Map.of());
@@ -117,7 +117,7 @@ public class HazelcastConfiguration {
         maps.orderedStream().forEach((some) -> some.addTo(config));
         String secret = properties.getObject().cluster().secret();
         return (secret == null) ? config
-                : Setting.under("processhub.cluster", () -> ClusterSecret.addTo(config, secret));
+                : PropertyValidation.under("processhub.cluster", () -> ClusterSecret.addTo(config, secret));
     }
 
     /** Adds the settings that hubs need to the application's Hazelcast configuration. */

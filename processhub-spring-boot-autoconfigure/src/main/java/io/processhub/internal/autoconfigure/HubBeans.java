@@ -23,11 +23,11 @@ import io.processhub.durability.JdbcStates;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
-import io.processhub.internal.autoconfigure.properties.HubKeys;
 import io.processhub.internal.autoconfigure.properties.HubNames;
-import io.processhub.internal.autoconfigure.properties.HubView;
+import io.processhub.internal.autoconfigure.properties.HubPropertyNameValidator;
+import io.processhub.internal.autoconfigure.properties.HubScopedProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.event.EventRelay;
@@ -39,7 +39,7 @@ import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.source.ChildSources;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
@@ -62,7 +62,7 @@ public final class HubBeans {
 
     private final ConfigurableListableBeanFactory factory;
 
-    private final @Nullable HubView view;
+    private final @Nullable HubScopedProperties view;
 
     private final String beanName;
 
@@ -72,7 +72,7 @@ public final class HubBeans {
      * Prepare to create a bean.
      * @param view the configuration of a named hub, or {@code null} for a single hub
      */
-    HubBeans(Application application, @Nullable HubView view, String beanName) {
+    HubBeans(Application application, @Nullable HubScopedProperties view, String beanName) {
         this.application = application;
         this.factory = application.context().getBeanFactory();
         this.view = view;
@@ -81,7 +81,7 @@ public final class HubBeans {
     }
 
     /** Return the name of a bean of a named hub, for example {@code pricesHooks}. */
-    static String beanName(HubView view, Class<?> type) {
+    static String beanName(HubScopedProperties view, Class<?> type) {
         return (type == ProcessHubTemplate.class) ? view.name() : view.name() + type.getSimpleName();
     }
 
@@ -129,11 +129,11 @@ public final class HubBeans {
     }
 
     MapQuorum mapQuorum() {
-        return new MapQuorum(this.properties.partitionTolerance().nodesAtFirst());
+        return new MapQuorum(this.properties.partitionTolerance().initialMapQuorum());
     }
 
     HubMaps maps() {
-        return new HubMaps(this.properties.hubId(), this.properties.partitionTolerance().nodesAtFirst() > 0,
+        return new HubMaps(this.properties.hubId(), this.properties.partitionTolerance().initialMapQuorum() > 0,
                 get(MapQuorum.class), () -> isDurable() ? get(DurableStores.class) : null);
     }
 
@@ -153,26 +153,26 @@ public final class HubBeans {
                     .map(ChildKey::of);
         DurableDatabase database = get(DurableDatabase.class);
         return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(),
-                configured.collect(Collectors.toSet()), database.timeLimit());
+                configured.collect(Collectors.toSet()), database.timeout());
     }
 
     DurableStates durableStates() {
         DurableDatabase database = get(DurableDatabase.class);
-        return new JdbcStates(database.source(), database.tables(), database.hubId(), database.timeLimit());
+        return new JdbcStates(database.source(), database.tables(), database.hubId(), database.timeout());
     }
 
     DurableStores stores() {
         return new DurableStores(get(RegistryStore.class), get(DurableStates.class),
-                Setting.under(DurableDatabase.PREFIX, this.properties.durability()::checkedCheckpointDelay));
+                PropertyValidation.under(DurableDatabase.PREFIX, this.properties.durability()::checkedCheckpointDelay));
     }
 
     HubSettings settings() {
         if (this.view == null) {
-            HubKeys.requireKnown(environment());
+            HubPropertyNameValidator.requireKnown(environment());
         }
-        Setting.under("processhub.cluster", this.properties.cluster()::exampleMember);
-        Setting.check("processhub.cluster", this.properties.cluster()::checkWaiting);
-        return new Strategies(this.properties, this.factory).settings();
+        PropertyValidation.under("processhub.cluster", this.properties.cluster()::exampleMember);
+        PropertyValidation.check("processhub.cluster", this.properties.cluster()::validateJoinWait);
+        return new StrategyResolver(this.properties, this.factory).settings();
     }
 
     SpringChildTypes types() {
@@ -196,7 +196,7 @@ public final class HubBeans {
      * on this hub.
      */
     Hooks hooks() {
-        Hooks hooks = new Hooks(Hooks.DEFAULT_LIMIT);
+        Hooks hooks = new Hooks(Hooks.DEFAULT_TIMEOUT);
         if (this.view == null) {
             this.application.hooks().orderedStream().forEach(hooks::register);
         }
@@ -226,7 +226,7 @@ public final class HubBeans {
         HubSettings settings = get(HubSettings.class);
         HubMaps maps = get(HubMaps.class);
         ObjectProvider<HazelcastInstance> instances = this.application.instances();
-        HazelcastInstance own = shared(OwnMember.class).besides(instances);
+        HazelcastInstance own = shared(ManagedMember.class).unlessProvidedBy(instances);
         try {
             return HubNode.of(settings, own, () -> HubNode.memberOf(instances), maps);
         }
@@ -236,7 +236,7 @@ public final class HubBeans {
         }
     }
 
-    StateKeeping states() {
+    StateSettings states() {
         return this.properties.toKeeping(
                 new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId()),
                 this.application.serializer().getIfAvailable(get(SpringChildTypes.class)::stateSerializer));
@@ -247,8 +247,8 @@ public final class HubBeans {
         SpringChildTypes types = get(SpringChildTypes.class);
         HubNode node = get(HubNode.class);
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
-                OwnApplication.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
-                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId()), get(StateKeeping.class),
+                ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
+                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId()), get(StateSettings.class),
                 types, get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
                 this.application.observer().getIfAvailable(() -> ChildObserver.NONE), this.properties.toExecution());

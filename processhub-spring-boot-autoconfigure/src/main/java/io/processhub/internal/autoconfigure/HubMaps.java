@@ -22,7 +22,7 @@ record HubMaps(String hubId, boolean guarded, MapQuorum quorum, Supplier<@Nullab
         }
         DurableStores durable = this.stores.get();
         if (durable != null) {
-            durable.keep(config, this.hubId);
+            durable.addTo(config, this.hubId);
         }
     }
 

@@ -62,7 +62,7 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
                 node.requireStore(settings.hubId());
             }
         }
-        MapProtection.awaitFirstLook(hazelcast, settings.hubId(), maps.quorum());
+        MapProtection.awaitFirstEvaluation(hazelcast, settings.hubId(), maps.quorum());
         return node;
     }
 

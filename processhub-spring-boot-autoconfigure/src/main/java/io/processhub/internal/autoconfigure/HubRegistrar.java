@@ -10,10 +10,10 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties.Store;
-import io.processhub.internal.autoconfigure.properties.HubKeys;
 import io.processhub.internal.autoconfigure.properties.HubNames;
-import io.processhub.internal.autoconfigure.properties.HubView;
-import io.processhub.internal.autoconfigure.properties.Setting;
+import io.processhub.internal.autoconfigure.properties.HubPropertyNameValidator;
+import io.processhub.internal.autoconfigure.properties.HubScopedProperties;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
@@ -24,7 +24,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.source.ChildSources;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
@@ -61,11 +61,11 @@ public final class HubRegistrar implements BeanRegistrar {
             new Registration(registry, null, false).addAll(true, store.equalsIgnoreCase(Store.JDBC.name()));
             return;
         }
-        HubKeys.requireKnown(environment);
-        List<HubView> running = new ArrayList<>();
+        HubPropertyNameValidator.requireKnown(environment);
+        List<HubScopedProperties> running = new ArrayList<>();
         String primary = environment.getProperty(PRIMARY, "").strip();
         for (String name : names) {
-            HubView view = new HubView(name, environment);
+            HubScopedProperties view = new HubScopedProperties(name, environment);
             boolean enabled = view.properties().enabled();
             new Registration(registry, view, name.equals(primary)).addAll(enabled,
                     view.properties().durability().store() == Store.JDBC);
@@ -74,7 +74,7 @@ public final class HubRegistrar implements BeanRegistrar {
             }
         }
         requireDistinct(running);
-        requirePrimary(primary, running.stream().map(HubView::name).toList());
+        requirePrimary(primary, running.stream().map(HubScopedProperties::name).toList());
     }
 
     /**
@@ -98,29 +98,29 @@ public final class HubRegistrar implements BeanRegistrar {
         return "Bean of the ProcessHub hub '" + hub + "'";
     }
 
-    private static void requireDistinct(List<HubView> hubs) {
+    private static void requireDistinct(List<HubScopedProperties> hubs) {
         if (hubs.isEmpty()) {
-            throw Setting.invalid("processhub.hubs", null,
+            throw PropertyValidation.invalid("processhub.hubs", null,
                     "No hub is enabled (expected: at least one, or processhub.enabled: false)", null);
         }
-        Map<String, HubView> known = new HashMap<>();
-        for (HubView hub : hubs) {
-            HubView other = known.put(hub.properties().hubId(), hub);
+        Map<String, HubScopedProperties> known = new HashMap<>();
+        for (HubScopedProperties hub : hubs) {
+            HubScopedProperties other = known.put(hub.properties().hubId(), hub);
             if (other != null) {
                 throw hub.name().equals(hub.properties().hubId()) ? sameId(other, hub) : sameId(hub, other);
             }
         }
     }
 
-    private static RuntimeException sameId(HubView hub, HubView other) {
+    private static RuntimeException sameId(HubScopedProperties hub, HubScopedProperties other) {
         String id = hub.properties().hubId();
-        return Setting.invalid(hub.realName("processhub.hub-id"), id,
+        return PropertyValidation.invalid(hub.realName("processhub.hub-id"), id,
                 id + " (expected: an ID that differs from that of hub '" + other.name() + "')", null);
     }
 
     private static void requirePrimary(String primary, List<String> names) {
         if (!primary.isEmpty() && !names.contains(primary)) {
-            throw Setting.invalid(PRIMARY, primary, "There is no hub '" + primary + "' here (expected: "
+            throw PropertyValidation.invalid(PRIMARY, primary, "There is no hub '" + primary + "' here (expected: "
                     + String.join(", ", names) + ")" + Suggestion.didYouMean(primary, names), null);
         }
     }
@@ -130,7 +130,7 @@ public final class HubRegistrar implements BeanRegistrar {
      *
      * @param view the configuration of a named hub, or {@code null} for a single hub
      */
-    private record Registration(BeanRegistry registry, @Nullable HubView view, boolean primary) {
+    private record Registration(BeanRegistry registry, @Nullable HubScopedProperties view, boolean primary) {
 
         void addAll(boolean enabled, boolean durable) {
             // A member stores its share of the maps even if the hub is disabled on it.
@@ -149,7 +149,7 @@ public final class HubRegistrar implements BeanRegistrar {
             add("processHubHooks", Hooks.class, HubBeans::hooks);
             add("processHubSources", ChildSources.class, HubBeans::sources);
             add("processHubNode", HubNode.class, HubBeans::node);
-            add("processHubStateKeeping", StateKeeping.class, HubBeans::states);
+            add("processHubStateKeeping", StateSettings.class, HubBeans::states);
             add("processHub", LocalHub.class, HubBeans::hub);
             add("processHubProfile", HubConfigSummary.class, HubBeans::summary);
             add("processHubLifecycle", HubLifecycle.class, HubBeans::lifecycle);
@@ -176,7 +176,7 @@ public final class HubRegistrar implements BeanRegistrar {
         }
 
         private <T> void add(String singleHubName, Class<T> type, Function<HubBeans, T> creator) {
-            HubView view = this.view;
+            HubScopedProperties view = this.view;
             String name = (view != null) ? HubBeans.beanName(view, type) : singleHubName;
             this.registry.registerBean(name, type, (spec) -> {
                 spec.supplier((context) -> {

@@ -28,23 +28,25 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
         String[] numbers = boot.split("[^0-9]+");
         int major = Integer.parseInt(numbers[0]);
         if (major < MAJOR || (major == MAJOR && Integer.parseInt(numbers[1]) < MINOR)) {
-            throw new Refusal("ProcessHub needs Spring Boot " + MAJOR + "." + MINOR + " or later; this is Spring Boot "
-                    + boot + ".", "Upgrade the application to a later version of Spring Boot.");
+            throw new UnsupportedPlatformException("ProcessHub needs Spring Boot " + MAJOR + "." + MINOR
+                    + " or later; this is Spring Boot " + boot + ".",
+                    "Upgrade the application to a later version of Spring Boot.");
         }
         if (java < JAVA) {
-            throw new Refusal("ProcessHub needs Java " + JAVA + " or later; this is Java " + java + ".",
+            throw new UnsupportedPlatformException(
+                    "ProcessHub needs Java " + JAVA + " or later; this is Java " + java + ".",
                     "Run the application on a later JDK.");
         }
     }
 
     /** Thrown if Spring Boot or Java is too old. */
-    static final class Refusal extends RuntimeException {
+    static final class UnsupportedPlatformException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
         private final String action;
 
-        Refusal(String message, String action) {
+        UnsupportedPlatformException(String message, String action) {
             super(message);
             this.action = action;
         }
@@ -52,10 +54,10 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
     }
 
     /** Reports the failure without a stack trace. */
-    static final class Analyzer extends AbstractFailureAnalyzer<Refusal> {
+    static final class Analyzer extends AbstractFailureAnalyzer<UnsupportedPlatformException> {
 
         @Override
-        protected FailureAnalysis analyze(Throwable rootFailure, Refusal cause) {
+        protected FailureAnalysis analyze(Throwable rootFailure, UnsupportedPlatformException cause) {
             return new FailureAnalysis(cause.getMessage(), cause.action, cause);
         }
 

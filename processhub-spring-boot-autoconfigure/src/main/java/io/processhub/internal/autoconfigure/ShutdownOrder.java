@@ -66,7 +66,7 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
         // Include every DataSource: a proxy or a router may resolve its target lazily.
         Set<String> database = new LinkedHashSet<>();
         namesOf(DataSource.class).forEach((dataSource) -> addWithDependencies(dataSource, database));
-        List<String> writers = namesOf(HazelcastInstance.class, OwnMember.class, RegistryStore.class,
+        List<String> writers = namesOf(HazelcastInstance.class, ManagedMember.class, RegistryStore.class,
                 DurableStates.class);
         // Spring stops and destroys a bean only after those that depend on it.
         dependOn(database, writers);
@@ -101,7 +101,7 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
         instancesOf(EventRelay.class).forEach(EventRelay::destroy);
         if (isDurable()) {
             // An instance that the application owns is still needed by its other beans.
-            instancesOf(OwnMember.class).forEach(OwnMember::destroy);
+            instancesOf(ManagedMember.class).forEach(ManagedMember::destroy);
         }
     }
 

@@ -29,38 +29,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallLane {
 
-    private static final int MOST_IN_ONE = 1_000;
+    private static final int MAX_BATCH_CALLS = 1_000;
 
     /** The argument length at which a batch is closed, to avoid very large messages. */
-    private static final int ENOUGH_TEXT = 256 * 1024;
+    private static final int MAX_BATCH_LENGTH = 256 * 1024;
 
     /** The maximum number of consecutive redirects to follow without a delay. */
-    private static final int MOST_HOPS = 3;
+    private static final int MAX_REDIRECTS = 3;
 
-    private static final long PAUSE = Duration.ofMillis(20).toNanos();
+    private static final long RETRY_DELAY = Duration.ofMillis(20).toNanos();
 
-    private static final long LAST_WORDS = Duration.ofSeconds(1).toNanos();
+    private static final long LATE_RESPONSE_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
     private final LongSupplier numbers;
 
     private final TreeMap<Long, OutgoingCall> waiting = new TreeMap<>();
 
-    /** Calls that were sent to {@link #at} and await a response. */
-    private final TreeMap<Long, OutgoingCall> handed = new TreeMap<>();
+    /** Calls that were sent to {@link #sentTo} and await a response. */
+    private final TreeMap<Long, OutgoingCall> sent = new TreeMap<>();
 
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    private @Nullable MemberId at;
+    private @Nullable MemberId sentTo;
 
     /** The number of the unacknowledged batch, or 0 if there is none. */
-    private long underWay;
+    private long batchInFlight;
 
-    private Set<Long> numbersUnderWay = Set.of();
+    private Set<Long> callsInFlight = Set.of();
 
     private long round;
 
-    /** The time at which {@link #at} was first seen to be down, or 0 if it is up. */
-    private long goneSince;
+    /** The time at which {@link #sentTo} was first seen to be down, or 0 if it is up. */
+    private long downSince;
 
     private int hops;
 
@@ -68,7 +68,7 @@ final class CallLane {
 
     private @Nullable Claim hint;
 
-    private String held = "it has not been routed yet";
+    private String holdReason = "it has not been routed yet";
 
     CallLane(LongSupplier numbers) {
         this.numbers = numbers;
@@ -90,7 +90,7 @@ final class CallLane {
     }
 
     synchronized boolean isEmpty() {
-        return this.waiting.isEmpty() && this.handed.isEmpty();
+        return this.waiting.isEmpty() && this.sent.isEmpty();
     }
 
     /**
@@ -98,7 +98,7 @@ final class CallLane {
      * child.
      */
     synchronized boolean isReady(long now) {
-        return !this.waiting.isEmpty() && this.underWay == 0 && now - this.notBefore >= 0;
+        return !this.waiting.isEmpty() && this.batchInFlight == 0 && now - this.notBefore >= 0;
     }
 
     /** Return the child's claim according to the last redirect or registry lookup. */
@@ -122,22 +122,22 @@ final class CallLane {
         if (!isReady(now)) {
             return null;
         }
-        if (!this.handed.isEmpty() && !target.equals(this.at)) {
-            hold("earlier calls are awaiting a response from " + this.at, now);
+        if (!this.sent.isEmpty() && !target.equals(this.sentTo)) {
+            hold("earlier calls are awaiting a response from " + this.sentTo, now);
             return null;
         }
         Map<Long, OutgoingCall> calls = new TreeMap<>();
         long text = 0;
-        while (!this.waiting.isEmpty() && calls.size() < MOST_IN_ONE && text < ENOUGH_TEXT) {
+        while (!this.waiting.isEmpty() && calls.size() < MAX_BATCH_CALLS && text < MAX_BATCH_LENGTH) {
             Map.Entry<Long, OutgoingCall> first = this.waiting.pollFirstEntry();
             calls.put(first.getKey(), first.getValue());
             text += first.getValue().length();
         }
-        this.handed.putAll(calls);
-        this.at = target;
-        this.underWay = this.numbers.getAsLong();
-        this.numbersUnderWay = calls.keySet();
-        return new Batch(target, this.underWay, this.round, calls);
+        this.sent.putAll(calls);
+        this.sentTo = target;
+        this.batchInFlight = this.numbers.getAsLong();
+        this.callsInFlight = calls.keySet();
+        return new Batch(target, this.batchInFlight, this.round, calls);
     }
 
     /**
@@ -145,44 +145,44 @@ final class CallLane {
      * queue.
      */
     synchronized void hold(String reason, long now) {
-        this.held = reason;
-        this.notBefore = now + PAUSE;
+        this.holdReason = reason;
+        this.notBefore = now + RETRY_DELAY;
     }
 
-    synchronized void taken(long batch) {
-        if (this.underWay == batch) {
-            this.underWay = 0;
+    synchronized void accepted(long batch) {
+        if (this.batchInFlight == batch) {
+            this.batchInFlight = 0;
             this.hops = 0;
             // Release the key set view, which would keep the batch's arguments reachable.
-            this.numbersUnderWay = Set.of();
+            this.callsInFlight = Set.of();
         }
     }
 
     /** Treat any outcome of a call as an acknowledgment of its whole batch. */
-    private void takenWith(long number) {
-        if (this.numbersUnderWay.contains(number)) {
-            taken(this.underWay);
+    private void acceptedWith(long number) {
+        if (this.callsInFlight.contains(number)) {
+            accepted(this.batchInFlight);
         }
     }
 
     /** Requeue calls that the target member did not execute. */
     synchronized void returned(long batch, List<Long> returned, @Nullable Claim holder, String reason) {
         for (long number : returned) {
-            OutgoingCall call = this.handed.remove(number);
+            OutgoingCall call = this.sent.remove(number);
             if (call != null) {
                 this.waiting.put(number, call);
             }
         }
-        if (batch == this.underWay) {
-            this.underWay = 0;
+        if (batch == this.batchInFlight) {
+            this.batchInFlight = 0;
         }
         if (batch == 0) {
-            returned.forEach(this::takenWith);
+            returned.forEach(this::acceptedWith);
             this.round = this.numbers.getAsLong();
         }
         this.hint = holder;
         hold(reason, System.nanoTime());
-        if (holder != null && !holder.member().equals(this.at) && this.hops++ < MOST_HOPS) {
+        if (holder != null && !holder.member().equals(this.sentTo) && this.hops++ < MAX_REDIRECTS) {
             this.notBefore = System.nanoTime();
         }
         else {
@@ -190,9 +190,9 @@ final class CallLane {
         }
     }
 
-    synchronized @Nullable OutgoingCall answered(long number) {
-        takenWith(number);
-        return this.handed.remove(number);
+    synchronized @Nullable OutgoingCall completed(long number) {
+        acceptedWith(number);
+        return this.sent.remove(number);
     }
 
     /**
@@ -201,13 +201,13 @@ final class CallLane {
      */
     synchronized Map<OutgoingCall, String> expired(long now) {
         Map<OutgoingCall, String> expired = new LinkedHashMap<>();
-        this.handed.values()
-            .removeIf((call) -> call.isExpired(now)
-                    && expired.put(call, "sent to " + this.at + "; it may have been executed or may still be") == null);
+        this.sent.values()
+            .removeIf((call) -> call.isExpired(now) && expired.put(call,
+                    "sent to " + this.sentTo + "; it may have been executed or may still be") == null);
         this.waiting.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call, "not executed: " + this.held) == null);
-        if (this.handed.isEmpty()) {
-            this.underWay = 0;
+            .removeIf((call) -> call.isExpired(now) && expired.put(call, "not executed: " + this.holdReason) == null);
+        if (this.sent.isEmpty()) {
+            this.batchInFlight = 0;
         }
         return expired;
     }
@@ -217,24 +217,24 @@ final class CallLane {
      * time. The delay lets responses arrive that the member sent before it left.
      */
     synchronized List<OutgoingCall> abandoned(Predicate<MemberId> here, long now) {
-        if (this.handed.isEmpty() || this.at == null || here.test(this.at)) {
-            this.goneSince = 0;
+        if (this.sent.isEmpty() || this.sentTo == null || here.test(this.sentTo)) {
+            this.downSince = 0;
             return List.of();
         }
-        this.goneSince = (this.goneSince != 0) ? this.goneSince : now | 1;
-        return (now - this.goneSince < LAST_WORDS) ? List.of() : abandonAll();
+        this.downSince = (this.downSince != 0) ? this.downSince : now | 1;
+        return (now - this.downSince < LATE_RESPONSE_TIMEOUT) ? List.of() : abandonAll();
     }
 
     /** Remove and return all calls that have been sent. */
     synchronized List<OutgoingCall> abandonAll() {
-        List<OutgoingCall> abandoned = new ArrayList<>(this.handed.values());
-        this.handed.clear();
-        this.underWay = 0;
+        List<OutgoingCall> abandoned = new ArrayList<>(this.sent.values());
+        this.sent.clear();
+        this.batchInFlight = 0;
         return abandoned;
     }
 
     /** Remove and return all calls that have not been sent. */
-    synchronized List<OutgoingCall> giveUp() {
+    synchronized List<OutgoingCall> removeQueued() {
         List<OutgoingCall> all = new ArrayList<>(this.waiting.values());
         this.waiting.clear();
         return all;

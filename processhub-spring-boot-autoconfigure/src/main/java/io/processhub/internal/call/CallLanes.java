@@ -35,7 +35,7 @@ final class CallLanes implements CallReplies {
     private final Map<ChildKey, CallLane> lanes = new ConcurrentHashMap<>();
 
     /** Pending registry lookups for called children that are not in the local view. */
-    private final Map<ChildKey, CompletableFuture<@Nullable ChildRecord>> unknown = new ConcurrentHashMap<>();
+    private final Map<ChildKey, CompletableFuture<@Nullable ChildRecord>> registryLookups = new ConcurrentHashMap<>();
 
     private volatile @Nullable RuntimeException ended;
 
@@ -62,7 +62,7 @@ final class CallLanes implements CallReplies {
         });
         RuntimeException reason = this.ended;
         if (reason == null) {
-            go(call.key(), lane);
+            sendReady(call.key(), lane);
         }
         else {
             failAll(reason);
@@ -92,7 +92,7 @@ final class CallLanes implements CallReplies {
         return true;
     }
 
-    private void go(ChildKey key, CallLane lane) {
+    private void sendReady(ChildKey key, CallLane lane) {
         while (lane.isReady(System.nanoTime())) {
             step(key, lane, System.nanoTime());
         }
@@ -101,7 +101,7 @@ final class CallLanes implements CallReplies {
     private void step(ChildKey key, CallLane lane, long now) {
         switch (this.routes.find(key, lane.hint())) {
             case CallRoutes.Route.To to -> {
-                this.unknown.remove(key);
+                this.registryLookups.remove(key);
                 CallLane.Batch batch = lane.begin(to.member(), now);
                 if (batch != null) {
                     this.sender.accept(batch);
@@ -109,25 +109,25 @@ final class CallLanes implements CallReplies {
             }
             case CallRoutes.Route.Held held -> lane.hold(held.reason(), now);
             case CallRoutes.Route.Parked parked ->
-                lane.giveUp().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
-            case CallRoutes.Route.Unknown _ -> askRegistry(key, lane, now);
+                lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
+            case CallRoutes.Route.Unknown _ -> queryRegistry(key, lane, now);
         }
     }
 
-    private void askRegistry(ChildKey key, CallLane lane, long now) {
-        CompletableFuture<@Nullable ChildRecord> answer = this.unknown.computeIfAbsent(key,
+    private void queryRegistry(ChildKey key, CallLane lane, long now) {
+        CompletableFuture<@Nullable ChildRecord> answer = this.registryLookups.computeIfAbsent(key,
                 (unknownKey) -> this.routes.registry().apply(unknownKey).toCompletableFuture());
         lane.hold("the child is not in this member's view, and the registry has not responded", now);
         if (!answer.isDone()) {
             return;
         }
-        this.unknown.remove(key);
+        this.registryLookups.remove(key);
         if (answer.isCompletedExceptionally()) {
             return;
         }
         ChildRecord row = answer.join();
         if (row == null || row.isRemoved()) {
-            lane.giveUp().forEach((call) -> call.fail(Reason.UNKNOWN_CHILD, "there is no such child"));
+            lane.removeQueued().forEach((call) -> call.fail(Reason.UNKNOWN_CHILD, "there is no such child"));
         }
         else {
             lane.expectAt(row.active().orElse(null));
@@ -144,11 +144,12 @@ final class CallLanes implements CallReplies {
     void sweep() {
         long now = System.nanoTime();
         this.lanes.forEach((key, lane) -> {
-            lane.abandoned(this.routes::isHere, now)
+            lane.abandoned(this.routes::isMember, now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
                         "the member that received the call is down; the call may or may not have been executed"));
-            lane.expired(now).forEach((call, how) -> call.fail(timeout(), "timed out waiting for a response; the call was " + how));
-            go(key, lane);
+            lane.expired(now)
+                .forEach((call, how) -> call.fail(timeout(), "timed out waiting for a response; the call was " + how));
+            sendReady(key, lane);
             release(key);
         });
     }
@@ -159,7 +160,7 @@ final class CallLanes implements CallReplies {
 
     private void release(ChildKey key) {
         if (this.lanes.computeIfPresent(key, (k, lane) -> lane.isEmpty() ? null : lane) == null) {
-            this.unknown.remove(key);
+            this.registryLookups.remove(key);
         }
     }
 
@@ -167,17 +168,17 @@ final class CallLanes implements CallReplies {
     void failAll(RuntimeException reason) {
         this.ended = reason;
         this.lanes.values().forEach((lane) -> {
-            lane.giveUp().forEach((call) -> call.end(reason));
+            lane.removeQueued().forEach((call) -> call.end(reason));
             lane.abandonAll().forEach((call) -> call.end(reason));
         });
         this.lanes.clear();
     }
 
     @Override
-    public void taken(ChildKey key, long batch, boolean inTurn) {
+    public void accepted(ChildKey key, long batch, boolean inTurn) {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
-            lane.taken(batch);
+            lane.accepted(batch);
         }
     }
 
@@ -185,7 +186,7 @@ final class CallLanes implements CallReplies {
     void resume(ChildKey key) {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
-            go(key, lane);
+            sendReady(key, lane);
         }
     }
 
@@ -194,19 +195,19 @@ final class CallLanes implements CallReplies {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
-            go(key, lane);
+            sendReady(key, lane);
         }
     }
 
     @Override
-    public void answered(ChildKey key, long number, CallResult outcome) {
+    public void completed(ChildKey key, long number, CallResult outcome) {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
-            OutgoingCall call = lane.answered(number);
+            OutgoingCall call = lane.completed(number);
             if (call != null) {
                 call.complete(outcome);
             }
-            go(key, lane);
+            sendReady(key, lane);
             release(key);
         }
     }

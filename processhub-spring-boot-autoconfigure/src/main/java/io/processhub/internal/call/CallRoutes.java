@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target member of a call from this member's view of the registry.
+ *
  * @param self this member
  * @param members supplies the current members
  * @param quorum whether this member has a quorum
@@ -51,7 +52,7 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
      * @param hint the child's claim according to another member, or {@code null}
      */
     Route find(ChildKey key, @Nullable Claim hint) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         if (hint != null && (row == null || hint.epoch() > row.epoch())) {
             return to(hint);
         }
@@ -69,22 +70,22 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
     }
 
     /** Return whether the local view shows the child on this member. */
-    boolean isNear(ChildKey key) {
+    boolean isLocal(ChildKey key) {
         return find(key, null) instanceof Route.To to && to.member().equals(this.self);
     }
 
     /** Return the members that hold a replica of the child, oldest claim first. */
     List<MemberId> replicas(ChildKey key) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         return (row == null || row.isRemoved()) ? List.of() : row.claims().stream().map(Claim::member).toList();
     }
 
     private Route to(Claim claim) {
-        return isHere(claim.member()) ? new Route.To(claim.member())
-                : new Route.Held("the child's member " + claim.member() + " is down, and no other member has taken over yet");
+        return isMember(claim.member()) ? new Route.To(claim.member()) : new Route.Held(
+                "the child's member " + claim.member() + " is down, and no other member has taken over yet");
     }
 
-    boolean isHere(MemberId member) {
+    boolean isMember(MemberId member) {
         return member.equals(this.self) || node(member) != null;
     }
 

@@ -19,14 +19,16 @@ import org.springframework.util.ClassUtils;
  * child's method: the MDC, values registered with Micrometer Context Propagation and,
  * optionally, the authentication. Strings are also sent to other members; other objects
  * are available only within the caller's JVM.
+ *
  * @param observer the delegate
  * @param authenticates whether the caller's name and authorities are propagated
- * @param here the context objects of the incomplete calls that were made in this JVM
+ * @param localObjects the context objects of the incomplete calls that were made in this
+ * JVM
  * @param id distinguishes this instance's calls from those of other members
  * @param calls the counter that generates the keys of {@code here}
  */
-public record CallerContext(ChildObserver observer, boolean authenticates, Map<String, Map<Object, Object>> here,
-        UUID id, AtomicLong calls) implements ChildObserver {
+public record CallerContext(ChildObserver observer, boolean authenticates,
+        Map<String, Map<Object, Object>> localObjects, UUID id, AtomicLong calls) implements ChildObserver {
 
     private static final String LOG = "log:";
 
@@ -34,23 +36,23 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
 
     private static final String OBJECTS = "objects";
 
-    private static final boolean HAS_MORE = ClassUtils.isPresent("io.micrometer.context.ContextRegistry",
-            CallerContext.class.getClassLoader());
+    private static final boolean CONTEXT_PROPAGATION_PRESENT = ClassUtils
+        .isPresent("io.micrometer.context.ContextRegistry", CallerContext.class.getClassLoader());
 
     public CallerContext(ChildObserver observer, boolean authenticates) {
         this(observer, authenticates, new ConcurrentHashMap<>(), UUID.randomUUID(), new AtomicLong());
     }
 
     @Override
-    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
+    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
         return this.observer.begin(hubId, step, spec);
     }
 
     @Override
-    public @Nullable Sending send(String hubId, ChildKey key, String method) {
+    public @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
         Map<String, String> log = MDC.getCopyOfContextMap();
-        Map<Object, Object> objects = HAS_MORE ? PropagatedValues.capture() : Map.of();
-        Sending observed = this.observer.send(hubId, key, method);
+        Map<Object, Object> objects = CONTEXT_PROPAGATION_PRESENT ? PropagatedValues.capture() : Map.of();
+        ObservedCall observed = this.observer.send(hubId, key, method);
         if ((log == null || log.isEmpty()) && objects.isEmpty() && !this.authenticates) {
             return observed;
         }
@@ -67,11 +69,11 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
         }
         String call = this.id + "-" + this.calls.incrementAndGet();
         if (!objects.isEmpty()) {
-            this.here.put(call, objects);
+            this.localObjects.put(call, objects);
             texts.put(OBJECTS, call);
         }
-        return new Sending(texts, (failure) -> {
-            this.here.remove(call);
+        return new ObservedCall(texts, (failure) -> {
+            this.localObjects.remove(call);
             end(observed, failure);
         });
     }
@@ -82,14 +84,14 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
         }
     }
 
-    private static void end(@Nullable Sending observed, @Nullable Throwable failure) {
+    private static void end(@Nullable ObservedCall observed, @Nullable Throwable failure) {
         if (observed != null) {
             observed.ending().end(failure);
         }
     }
 
     @Override
-    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
+    public @Nullable EndCallback handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
         if (context.isEmpty()) {
             return this.observer.handle(hubId, spec, method, context);
         }
@@ -99,7 +101,7 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
                 MDC.put(name.substring(LOG.length()), value);
             }
         });
-        if (HAS_MORE) {
+        if (CONTEXT_PROPAGATION_PRESENT) {
             PropagatedValues.set(values(context));
         }
         if (this.authenticates) {
@@ -110,7 +112,7 @@ public record CallerContext(ChildObserver observer, boolean authenticates, Map<S
     }
 
     private Map<Object, Object> values(Map<String, String> context) {
-        Map<Object, Object> objects = this.here.get(context.getOrDefault(OBJECTS, ""));
+        Map<Object, Object> objects = this.localObjects.get(context.getOrDefault(OBJECTS, ""));
         if (objects != null) {
             return objects;
         }

@@ -54,7 +54,7 @@ public final class HubCalls implements ChildClient.Caller {
     private static final Type[] MESSAGE = { Object.class };
 
     /** The timeout for merging a duplicate's state into the surviving instance. */
-    private static final Duration MERGING = Duration.ofSeconds(30);
+    private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final ChildClient.Signature MERGE = new ChildClient.Signature(ChildMethods.MERGE,
             new Type[] { byte[].class }, void.class);
@@ -80,11 +80,11 @@ public final class HubCalls implements ChildClient.Caller {
     /**
      * Batches from other members that were accepted and may still need an acknowledgment.
      */
-    private final Queue<RemoteReplies> owing = new ConcurrentLinkedQueue<>();
+    private final Queue<RemoteReplies> pendingAcks = new ConcurrentLinkedQueue<>();
 
     private final ScheduledThreadPoolExecutor sweeper;
 
-    private final AtomicBoolean looking = new AtomicBoolean();
+    private final AtomicBoolean sweepScheduled = new AtomicBoolean();
 
     /**
      * Create an instance for a hub that has not started yet.
@@ -104,8 +104,8 @@ public final class HubCalls implements ChildClient.Caller {
         this.cluster = cluster;
         this.executor = executor;
         this.gate = gate;
-        this.lanes = new CallLanes(routes, this::hand, firstNumber, maxPendingBytes);
-        this.replicas = new ReplicaCalls(routes::isHere, firstNumber);
+        this.lanes = new CallLanes(routes, this::dispatch, firstNumber, maxPendingBytes);
+        this.replicas = new ReplicaCalls(routes::isMember, firstNumber);
         this.sweeper = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-calls"),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
@@ -114,32 +114,32 @@ public final class HubCalls implements ChildClient.Caller {
      * Schedule a sweep unless one is already scheduled. Sweeps run only while calls are
      * pending.
      */
-    private void lookSoon() {
-        if (!this.looking.getAndSet(true)) {
-            this.sweeper.schedule(this::look, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    private void scheduleSweep() {
+        if (!this.sweepScheduled.getAndSet(true)) {
+            this.sweeper.schedule(this::runSweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
-        this.looking.set(false);
+    private void runSweep() {
+        this.sweepScheduled.set(false);
         try {
             sweep();
         }
         catch (RuntimeException | Error ex) {
             log.error("Failed to process pending child calls; will retry.", ex);
         }
-        if (!this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.owing.isEmpty()) {
-            lookSoon();
+        if (!this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.pendingAcks.isEmpty()) {
+            scheduleSweep();
         }
     }
 
     private void sweep() {
-        for (RemoteReplies replies = this.owing.poll(); replies != null; replies = this.owing.poll()) {
+        for (RemoteReplies replies = this.pendingAcks.poll(); replies != null; replies = this.pendingAcks.poll()) {
             replies.acknowledge();
         }
         this.lanes.sweep();
         this.replicas.sweep();
-        this.incoming.forget();
+        this.incoming.evictBarriers();
     }
 
     public void failAll(ProcessHubException reason) {
@@ -152,13 +152,13 @@ public final class HubCalls implements ChildClient.Caller {
     }
 
     /** Return the recipient of replies for the given call or batch number. */
-    private CallReplies waitingFor(long number) {
+    private CallReplies repliesFor(long number) {
         return (number < 0) ? this.replicas : this.lanes;
     }
 
-    private void hand(CallLane.Batch batch) {
+    private void dispatch(CallLane.Batch batch) {
         ChildKey key = batch.calls().values().iterator().next().key();
-        CallReplies replies = waitingFor(batch.number());
+        CallReplies replies = repliesFor(batch.number());
         if (batch.target().equals(this.routes.self())) {
             List<IncomingCall> calls = new ArrayList<>(batch.calls().size());
             batch.calls()
@@ -174,7 +174,7 @@ public final class HubCalls implements ChildClient.Caller {
         String target = this.routes.node(batch.target());
         String here = this.routes.node(this.routes.self());
         if (target == null || here == null) {
-            waitingFor(batch.number()).returned(key, batch.number(), List.copyOf(batch.calls().keySet()), null,
+            repliesFor(batch.number()).returned(key, batch.number(), List.copyOf(batch.calls().keySet()), null,
                     batch.target() + " is down");
             return;
         }
@@ -190,7 +190,7 @@ public final class HubCalls implements ChildClient.Caller {
      * that they are retried.
      */
     public void undelivered(CallMessage.Calls calls) {
-        waitingFor(calls.batch()).returned(calls.key(), calls.batch(),
+        repliesFor(calls.batch()).returned(calls.key(), calls.batch(),
                 calls.calls().stream().map(CallMessage.Call::number).toList(), null,
                 "the hub is no longer running on the child's previous member");
     }
@@ -205,24 +205,24 @@ public final class HubCalls implements ChildClient.Caller {
         switch (message) {
             case CallMessage.Calls calls -> {
                 this.incoming.receive(calls,
-                        new RemoteReplies(new Sender(calls.replyTo()), this.owing, this.incoming.json()));
-                lookSoon();
+                        new RemoteReplies(new Sender(calls.replyTo()), this.pendingAcks, this.incoming.json()));
+                scheduleSweep();
             }
             case CallMessage.Taken taken -> {
-                this.lanes.taken(taken.key(), taken.batch(), true);
+                this.lanes.accepted(taken.key(), taken.batch(), true);
                 this.lanes.resume(taken.key());
             }
-            case CallMessage.Returned returned -> waitingFor(returned.numbers().getFirst()).returned(returned.key(),
+            case CallMessage.Returned returned -> repliesFor(returned.numbers().getFirst()).returned(returned.key(),
                     returned.batch(), returned.numbers(), returned.holder(), returned.reason());
-            case CallMessage.Answered answered ->
-                waitingFor(answered.number()).answered(answered.key(), answered.number(), outcome(answered));
+            case CallMessage.CallResponse answered ->
+                repliesFor(answered.number()).completed(answered.key(), answered.number(), outcome(answered));
         }
     }
 
-    private static CallResult outcome(CallMessage.Answered answered) {
+    private static CallResult outcome(CallMessage.CallResponse answered) {
         CallMessage.Failure failure = answered.failure();
         return (failure != null) ? new CallResult.Failed(failure)
-                : new CallResult.Written((answered.value() != null) ? answered.value() : "null");
+                : new CallResult.Serialized((answered.value() != null) ? answered.value() : "null");
     }
 
     public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
@@ -246,7 +246,7 @@ public final class HubCalls implements ChildClient.Caller {
             @SuppressWarnings("unchecked")
             CompletableFuture<R> answer = (CompletableFuture<R>) call(key, message(reply), new Object[] { message },
                     timeout, member.equals(this.routes.self()), member,
-                    (call) -> hand(this.replicas.add(member, call)));
+                    (call) -> dispatch(this.replicas.add(member, call)));
             answers.put(member, answer);
         }
         return Collections.unmodifiableMap(answers);
@@ -257,9 +257,10 @@ public final class HubCalls implements ChildClient.Caller {
      * block.
      */
     public void merge(ChildKey key, byte[] state) {
-        call(key, MERGE, new Object[] { state }, MERGING).whenComplete((merged, failure) -> {
+        call(key, MERGE, new Object[] { state }, MERGE_TIMEOUT).whenComplete((merged, failure) -> {
             if (failure != null) {
-                log.warn("Failed to merge the state of the duplicate instance of child {}; its state is lost: {}", key, FailureText.of(failure));
+                log.warn("Failed to merge the state of the duplicate instance of child {}; its state is lost: {}", key,
+                        FailureText.of(failure));
             }
         });
     }
@@ -268,7 +269,7 @@ public final class HubCalls implements ChildClient.Caller {
     public CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method, @Nullable Object[] args,
             Duration timeout) {
         this.gate.run();
-        return call(key, method, args, timeout, this.routes.isNear(key), null, this.lanes::add);
+        return call(key, method, args, timeout, this.routes.isLocal(key), null, this.lanes::add);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
@@ -278,7 +279,7 @@ public final class HubCalls implements ChildClient.Caller {
             IncomingArguments copied = (method == MERGE)
                     ? IncomingArguments.ofState(args, method.parameters(), this.incoming.json())
                     : IncomingArguments.of(args, method.parameters(), this.incoming.json(), near);
-            ChildObserver.Sending sending = this.observer.send(this.hubId, key, method.id());
+            ChildObserver.ObservedCall sending = this.observer.send(this.hubId, key, method.id());
             OutgoingCall call = new OutgoingCall(key, method.id(), copied, method.reply(),
                     System.nanoTime() + timeout.toNanos(), this.executor,
                     (sending == null) ? Map.of() : sending.context());
@@ -287,7 +288,7 @@ public final class HubCalls implements ChildClient.Caller {
                 call.future().whenComplete((answer, failure) -> sending.ending().end(failure));
             }
             way.accept(call);
-            lookSoon();
+            scheduleSweep();
             return call.future();
         }
         catch (JacksonException ex) {
@@ -304,12 +305,12 @@ public final class HubCalls implements ChildClient.Caller {
         MemberId target = (replica == null && this.routes.find(key, null) instanceof CallRoutes.Route.To to)
                 ? to.member() : replica;
         if (target != null) {
-            IncomingArguments none = new IncomingArguments.Written("[]", this.incoming.json());
-            hand(this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
+            IncomingArguments none = new IncomingArguments.Serialized("[]", this.incoming.json());
+            dispatch(this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
                     System.nanoTime() + CONTROL_TIMEOUT.toNanos(), (_) -> {
                         // Ignore the result, because a lost probe is sent again.
                     }, context)));
-            lookSoon();
+            scheduleSweep();
         }
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class IncomingCalls {
 
     /** An upper bound for the time that a batch can be in flight. */
-    private static final Duration LONGEST_JOURNEY = Duration.ofMinutes(2);
+    private static final Duration MAX_TRANSIT_TIME = Duration.ofMinutes(2);
 
     private static final Duration QUIET = Duration.ofMillis(100);
 
@@ -46,7 +46,7 @@ public final class IncomingCalls {
      */
     private final Map<Caller, Barrier> barriers = new ConcurrentHashMap<>();
 
-    private volatile long lastHeard = System.nanoTime() - QUIET.toNanos();
+    private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
 
     public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes, ValueJson json) {
         this.json = json;
@@ -81,7 +81,7 @@ public final class IncomingCalls {
 
     /** Return whether no other member has sent calls recently. */
     boolean isQuiet() {
-        return System.nanoTime() - this.lastHeard >= QUIET.toNanos();
+        return System.nanoTime() - this.lastReceived >= QUIET.toNanos();
     }
 
     /** Return the JSON codec for arguments and replies. */
@@ -92,11 +92,11 @@ public final class IncomingCalls {
     /** Handle a batch of calls from another member. */
     public void receive(CallMessage.Calls calls, CallReplies replies) {
         long now = System.nanoTime();
-        this.lastHeard = now;
+        this.lastReceived = now;
         List<IncomingCall> incoming = new ArrayList<>(calls.calls().size());
         for (CallMessage.Call call : calls.calls()) {
             incoming.add(new IncomingCall(calls.caller(), calls.key(), call.number(), calls.round(), call.method(),
-                    new IncomingArguments.Written(call.args(), this.json), now + call.millis() * 1_000_000, replies,
+                    new IncomingArguments.Serialized(call.args(), this.json), now + call.millis() * 1_000_000, replies,
                     call.context()));
         }
         receive(calls.caller(), calls.key(), calls.batch(), calls.round(), incoming, replies);
@@ -118,11 +118,12 @@ public final class IncomingCalls {
             calls.forEach(mailbox::control);
         }
         else if (batch > 0 && barrier != null && round <= barrier.round()) {
-            replies.returned(key, batch, numbers(calls), holder(key), "earlier calls were returned and must be sent again first");
+            replies.returned(key, batch, numbers(calls), holder(key),
+                    "earlier calls were returned and must be sent again first");
         }
         else if (mailbox != null && mailbox.offer(calls)) {
-            forget(from, barrier);
-            replies.taken(key, batch, !mailbox.isConcurrent());
+            evictBarriers(from, barrier);
+            replies.accepted(key, batch, !mailbox.isConcurrent());
         }
         else {
             replies.returned(key, batch, numbers(calls), holder(key), reason(key));
@@ -130,7 +131,7 @@ public final class IncomingCalls {
     }
 
     /** Return accepted calls that were not executed to their callers. */
-    public void giveBack(List<IncomingCall> calls) {
+    public void returnCalls(List<IncomingCall> calls) {
         Map<CallReplies, List<IncomingCall>> byCaller = new LinkedHashMap<>();
         for (IncomingCall call : calls) {
             this.barriers.merge(new Caller(call.caller(), call.key()), new Barrier(call.round(), System.nanoTime()),
@@ -143,15 +144,15 @@ public final class IncomingCalls {
         });
     }
 
-    private void forget(Caller caller, @Nullable Barrier barrier) {
+    private void evictBarriers(Caller caller, @Nullable Barrier barrier) {
         if (barrier != null) {
             this.barriers.remove(caller, barrier);
         }
     }
 
     /** Evict the expired barriers of callers that have not called again. */
-    void forget() {
-        long longAgo = System.nanoTime() - LONGEST_JOURNEY.toNanos();
+    void evictBarriers() {
+        long longAgo = System.nanoTime() - MAX_TRANSIT_TIME.toNanos();
         this.barriers.values().removeIf((barrier) -> barrier.since() - longAgo < 0);
     }
 
@@ -160,13 +161,13 @@ public final class IncomingCalls {
     }
 
     private @Nullable Claim holder(ChildKey key) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         Claim claim = (row == null || row.isRemoved()) ? null : row.active().orElse(null);
         return (claim == null || claim.member().equals(this.self)) ? null : claim;
     }
 
     private String reason(ChildKey key) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         Claim claim = (row == null) ? null : row.claimOf(this.self);
         if (claim == null) {
             return "the child is not running on " + this.self;

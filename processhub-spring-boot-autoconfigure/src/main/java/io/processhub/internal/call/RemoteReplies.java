@@ -21,47 +21,47 @@ final class RemoteReplies implements CallReplies {
 
     private final Consumer<CallMessage> caller;
 
-    private final Queue<RemoteReplies> owing;
+    private final Queue<RemoteReplies> pendingAcks;
 
     private final ValueJson json;
 
     private boolean settled;
 
-    private CallMessage.@Nullable Taken receipt;
+    private CallMessage.@Nullable Taken deferredAck;
 
     /**
      * Create an instance for one batch.
-     * @param owing the queue to which this instance adds itself if it defers an
+     * @param pendingAcks the queue to which this instance adds itself if it defers an
      * acknowledgment
      * @param json the JSON codec for replies
      */
-    RemoteReplies(Consumer<CallMessage> caller, Queue<RemoteReplies> owing, ValueJson json) {
+    RemoteReplies(Consumer<CallMessage> caller, Queue<RemoteReplies> pendingAcks, ValueJson json) {
         this.json = json;
         this.caller = caller;
-        this.owing = owing;
+        this.pendingAcks = pendingAcks;
     }
 
     @Override
-    public void taken(ChildKey key, long batch, boolean inTurn) {
+    public void accepted(ChildKey key, long batch, boolean inTurn) {
         if (inTurn) {
-            owe(new CallMessage.Taken(key, batch));
+            deferAck(new CallMessage.Taken(key, batch));
         }
         else {
             this.caller.accept(new CallMessage.Taken(key, batch));
         }
     }
 
-    private synchronized void owe(CallMessage.Taken owed) {
+    private synchronized void deferAck(CallMessage.Taken owed) {
         if (!this.settled) {
-            this.receipt = owed;
-            this.owing.add(this);
+            this.deferredAck = owed;
+            this.pendingAcks.add(this);
         }
     }
 
     private synchronized CallMessage.@Nullable Taken settle() {
-        CallMessage.Taken owed = this.receipt;
+        CallMessage.Taken owed = this.deferredAck;
         this.settled = true;
-        this.receipt = null;
+        this.deferredAck = null;
         return owed;
     }
 
@@ -79,17 +79,17 @@ final class RemoteReplies implements CallReplies {
     }
 
     @Override
-    public void answered(ChildKey key, long number, CallResult outcome) {
+    public void completed(ChildKey key, long number, CallResult outcome) {
         settle();
         this.caller.accept(message(key, number, outcome));
     }
 
     private CallMessage message(ChildKey key, long number, CallResult outcome) {
         return switch (outcome) {
-            case CallResult.Written written -> new CallMessage.Answered(key, number, written.json(), null);
+            case CallResult.Serialized written -> new CallMessage.CallResponse(key, number, written.json(), null);
             case CallResult.Shared shared ->
                 message(key, number, CallResult.written(shared.value(), Object.class, this.json));
-            case CallResult.Failed failed -> new CallMessage.Answered(key, number, null, failed.failure());
+            case CallResult.Failed failed -> new CallMessage.CallResponse(key, number, null, failed.failure());
         };
     }
 

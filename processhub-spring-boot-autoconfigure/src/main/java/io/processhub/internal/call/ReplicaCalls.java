@@ -22,32 +22,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaCalls implements CallReplies {
 
-    private final Predicate<MemberId> here;
+    private final Predicate<MemberId> isMember;
 
     private final AtomicLong numbers;
 
-    private final Map<Long, Asked> open = new ConcurrentHashMap<>();
+    private final Map<Long, PendingCall> open = new ConcurrentHashMap<>();
 
     private volatile @Nullable RuntimeException ended;
 
     /**
      * Create an instance without calls.
-     * @param here tests whether a member is currently in the hub
+     * @param isMember tests whether a member is currently in the hub
      * @param firstNumber the exclusive lower bound for the absolute values of call
      * numbers
      */
-    ReplicaCalls(Predicate<MemberId> here, long firstNumber) {
-        this.here = here;
+    ReplicaCalls(Predicate<MemberId> isMember, long firstNumber) {
+        this.isMember = isMember;
         this.numbers = new AtomicLong(-firstNumber);
     }
 
-    private record Asked(MemberId member, OutgoingCall call) {
+    private record PendingCall(MemberId member, OutgoingCall call) {
     }
 
     /** Track a call until it completes, and return the batch to send to the member. */
     CallLane.Batch add(MemberId member, OutgoingCall call) {
         long number = this.numbers.decrementAndGet();
-        this.open.put(number, new Asked(member, call));
+        this.open.put(number, new PendingCall(member, call));
         RuntimeException reason = this.ended;
         if (reason != null) {
             failAll(reason);
@@ -66,8 +66,9 @@ final class ReplicaCalls implements CallReplies {
             if (asked.call().isExpired(now)) {
                 fail(number, Reason.TIMED_OUT, "timed out waiting for a response from " + asked.member());
             }
-            else if (!this.here.test(asked.member())) {
-                fail(number, Reason.MEMBER_GONE, asked.member() + " is down; the call may or may not have been executed");
+            else if (!this.isMember.test(asked.member())) {
+                fail(number, Reason.MEMBER_GONE,
+                        asked.member() + " is down; the call may or may not have been executed");
             }
         });
     }
@@ -76,7 +77,7 @@ final class ReplicaCalls implements CallReplies {
     void failAll(RuntimeException reason) {
         this.ended = reason;
         this.open.keySet().forEach((number) -> {
-            Asked asked = this.open.remove(number);
+            PendingCall asked = this.open.remove(number);
             if (asked != null) {
                 asked.call().end(reason);
             }
@@ -88,14 +89,14 @@ final class ReplicaCalls implements CallReplies {
     }
 
     private void answered(long number, CallResult outcome) {
-        Asked asked = this.open.remove(number);
+        PendingCall asked = this.open.remove(number);
         if (asked != null) {
             asked.call().complete(outcome);
         }
     }
 
     @Override
-    public void taken(ChildKey key, long batch, boolean inTurn) {
+    public void accepted(ChildKey key, long batch, boolean inTurn) {
         // Replica calls do not wait for acknowledgments.
     }
 
@@ -106,7 +107,7 @@ final class ReplicaCalls implements CallReplies {
     }
 
     @Override
-    public void answered(ChildKey key, long number, CallResult outcome) {
+    public void completed(ChildKey key, long number, CallResult outcome) {
         answered(number, outcome);
     }
 

@@ -1,6 +1,6 @@
 /**
- * Routes calls to children and their responses back to the callers. Start with {@link
- * HubCalls}.
+ * Routes calls to children and their responses back to the callers. Start with
+ * {@link HubCalls}.
  *
  * <p>
  * A call waits in the child's {@link CallLane} until this member's view shows a member

@@ -40,9 +40,9 @@ final class ActingClaim {
 
     private final ChildHost host;
 
-    private final ExecutionState activity;
+    private final ExecutionState executionState;
 
-    private final Consumer<Claim> followed;
+    private final Consumer<Claim> onClaimApplied;
 
     /** Guards passing state to the bean. Held while waiting for the state store. */
     private final Object lock = new Object();
@@ -53,7 +53,7 @@ final class ActingClaim {
     private Claim latest;
 
     /** The claim that is currently in effect. */
-    private Claim acting;
+    private Claim currentClaim;
 
     /** The epoch to which {@link #limitedUntil} applies. */
     private long limitedEpoch;
@@ -62,32 +62,34 @@ final class ActingClaim {
 
     private @Nullable Thread promoting;
 
-    private boolean over;
+    private boolean closed;
 
     private ChildTypes.@Nullable Instance built;
 
     /** Whether the bean has been active before. */
-    private boolean used;
+    private boolean wasActive;
 
     /**
      * Create an instance for an incarnation whose bean has not been created yet.
-     * @param followed called with a new claim once it has taken effect; must not block
+     * @param onClaimApplied called with a new claim once it has taken effect; must not
+     * block
      */
-    ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState activity, Consumer<Claim> followed) {
+    ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState,
+            Consumer<Claim> onClaimApplied) {
         this.spec = start.spec();
         this.startId = start.startId();
         this.start = start.claim();
         this.host = host;
-        this.activity = activity;
-        this.followed = followed;
+        this.executionState = executionState;
+        this.onClaimApplied = onClaimApplied;
         this.latest = start.claim();
-        this.acting = start.claim();
+        this.currentClaim = start.claim();
         this.state = stateUnder(start.claim());
     }
 
     private ChildState stateUnder(Claim claim) {
         return new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()), this.host.checkpoints(),
-                this.activity, this::superseded);
+                this.executionState, this::superseded);
     }
 
     private void superseded(long by) {
@@ -123,15 +125,15 @@ final class ActingClaim {
     private void limit(Claim claim) {
         boolean limited = this.limitedEpoch == claim.epoch()
                 || this.limitedEpoch > claim.epoch() && claim.role() == Role.ACTIVE;
-        this.activity.limit(limited ? this.limitedUntil : null);
+        this.executionState.limit(limited ? this.limitedUntil : null);
     }
 
     /**
      * Start loading the bean's initial state, if the child is known to have state.
      * @return a stage that completes when {@link #begin} no longer has to wait
      */
-    CompletionStage<?> ask() {
-        return (hasState(this.start) && this.host.types().surelyHasState(this.spec.type())) ? this.state.ask()
+    CompletionStage<?> prefetchState() {
+        return (hasState(this.start) && this.host.types().surelyHasState(this.spec.type())) ? this.state.prefetch()
                 : CompletableFuture.completedStage(null);
     }
 
@@ -147,7 +149,7 @@ final class ActingClaim {
                 if (claim.epoch() != this.start.epoch()) {
                     this.state = stateUnder(claim);
                 }
-                this.used = true;
+                this.wasActive = true;
                 this.state.begin(built);
                 standDownUnless(claim);
             }
@@ -175,14 +177,14 @@ final class ActingClaim {
      * Switch to another claim without blocking, and cancel any promotion in progress. If
      * the new claim promotes a standby, it takes effect once the state has been loaded.
      */
-    synchronized void follow(Claim claim) {
+    synchronized void changeClaim(Claim claim) {
         limit(claim);
-        supersede();
-        if (this.over) {
+        cancelPromotion();
+        if (this.closed) {
             return;
         }
         this.latest = claim;
-        if (this.acting.role() == Role.PASSIVE && hasState(claim)) {
+        if (this.currentClaim.role() == Role.PASSIVE && hasState(claim)) {
             this.promoting = Threads.virtual("processhub-promote-" + LogText.inLine(this.spec.key()))
                 .start(() -> promote(claim));
         }
@@ -190,27 +192,27 @@ final class ActingClaim {
             if (claim.role() == Role.PASSIVE) {
                 this.state.standDown();
             }
-            act(claim);
+            applyClaim(claim);
         }
     }
 
-    private void supersede() {
+    private void cancelPromotion() {
         if (this.promoting != null) {
             this.promoting.interrupt();
             this.promoting = null;
         }
     }
 
-    private void act(Claim claim) {
-        this.acting = claim;
-        this.followed.accept(claim);
+    private void applyClaim(Claim claim) {
+        this.currentClaim = claim;
+        this.onClaimApplied.accept(claim);
     }
 
     private void promote(Claim claim) {
         try {
             synchronized (this.lock) {
-                if (isWanted(claim)) {
-                    actWith(stateFor(claim), claim);
+                if (isLatest(claim)) {
+                    completePromotion(stateFor(claim), claim);
                 }
             }
         }
@@ -218,10 +220,11 @@ final class ActingClaim {
             log.debug("Promotion of child {} was canceled before it completed.", this.spec.key());
         }
         catch (RuntimeException | Error ex) {
-            if (isWanted(claim)) {
-                log.warn("Child {} could not be promoted to the active replica with its state; restarting it.", this.spec.key(), ex);
-                this.activity.fence();
-                this.activity.stop();
+            if (isLatest(claim)) {
+                log.warn("Child {} could not be promoted to the active replica with its state; restarting it.",
+                        this.spec.key(), ex);
+                this.executionState.fence();
+                this.executionState.stop();
                 // Notify the coordinator, because the child may ignore the interrupt.
                 this.host.signals()
                     .accept(new CoordinatorInput.ChildFenced(this.spec.key(), this.start.epoch(),
@@ -230,8 +233,8 @@ final class ActingClaim {
         }
     }
 
-    private synchronized boolean isWanted(Claim claim) {
-        return !this.over && this.latest == claim;
+    private synchronized boolean isLatest(Claim claim) {
+        return !this.closed && this.latest == claim;
     }
 
     /**
@@ -242,22 +245,23 @@ final class ActingClaim {
      */
     private ChildState stateFor(Claim claim) throws InterruptedException {
         ChildTypes.Instance instance = this.built;
-        if (instance == null || this.state.isKeptUnder(claim.epoch())) {
+        if (instance == null || this.state.isPersistedUnder(claim.epoch())) {
             return this.state;
         }
         ChildState next = stateUnder(claim);
         boolean given = next.begin(instance);
-        if (!given && next.isKept() && this.used) {
-            throw new ChildStateException(this.spec.key(), "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);
+        if (!given && next.isPersisted() && this.wasActive) {
+            throw new ChildStateException(this.spec.key(),
+                    "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);
         }
-        this.used = true;
+        this.wasActive = true;
         return next;
     }
 
-    private synchronized void actWith(ChildState next, Claim claim) {
-        if (isWanted(claim)) {
+    private synchronized void completePromotion(ChildState next, Claim claim) {
+        if (isLatest(claim)) {
             this.state = next;
-            act(claim);
+            applyClaim(claim);
         }
     }
 
@@ -266,8 +270,8 @@ final class ActingClaim {
      * stop.
      */
     synchronized void interrupt() {
-        this.over = true;
-        supersede();
+        this.closed = true;
+        cancelPromotion();
     }
 
     /**

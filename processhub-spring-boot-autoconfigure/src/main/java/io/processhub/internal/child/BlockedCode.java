@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 /**
  * A call or callback of a child that has not returned in time.
+ *
  * @param child the ID of the child
  * @param operation the method that was called, or the lifecycle step
  * @param seconds how long the operation has been running

@@ -15,13 +15,13 @@ final class CallFailures {
 
     private static final Logger log = EscapingLogger.of(CallFailures.class);
 
-    private static final LogRateLimiter repetitions = new LogRateLimiter();
+    private static final LogRateLimiter rateLimiter = new LogRateLimiter();
 
     private CallFailures() {
     }
 
     static void log(ChildKey key, String method, Throwable thrown) {
-        String more = repetitions.next(key, thrown, System.nanoTime());
+        String more = rateLimiter.next(key, thrown, System.nanoTime());
         if (more == null) {
             return;
         }
@@ -30,7 +30,8 @@ final class CallFailures {
             log.warn("Child {} threw an exception while handling {}{}", key, what, more, thrown);
         }
         catch (RuntimeException | Error unprintable) {
-            log.warn("Child {} threw an exception while handling {}{}: {}", key, what, more, FailureText.withCauses(thrown));
+            log.warn("Child {} threw an exception while handling {}{}: {}", key, what, more,
+                    FailureText.withCauses(thrown));
         }
     }
 

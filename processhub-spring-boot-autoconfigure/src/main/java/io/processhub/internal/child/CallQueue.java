@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of pending calls to one child. It is bounded in count and size so that a
- * blocked child cannot exhaust the heap. Not thread-safe; guarded by the {@link
- * ChildMailbox}.
+ * blocked child cannot exhaust the heap. Not thread-safe; guarded by the
+ * {@link ChildMailbox}.
  */
 final class CallQueue {
 

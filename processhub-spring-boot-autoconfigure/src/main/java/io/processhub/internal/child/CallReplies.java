@@ -17,7 +17,7 @@ public interface CallReplies {
      * @param inTurn whether the child executes calls sequentially, in which case the next
      * batch can wait for the first response at no cost
      */
-    void taken(ChildKey key, long batch, boolean inTurn);
+    void accepted(ChildKey key, long batch, boolean inTurn);
 
     /**
      * Hand calls that were not executed back to the caller.
@@ -28,6 +28,6 @@ public interface CallReplies {
     void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason);
 
     /** Report that a call was executed or has failed permanently. */
-    void answered(ChildKey key, long number, CallResult outcome);
+    void completed(ChildKey key, long number, CallResult outcome);
 
 }

@@ -19,7 +19,7 @@ public sealed interface CallResult {
      */
     static CallResult written(@Nullable Object value, Type declared, ValueJson json) {
         try {
-            return new Written(json.sendable(json.write(value, declared)));
+            return new Serialized(json.sendable(json.write(value, declared)));
         }
         catch (JacksonException ex) {
             return Failed.of(Reason.NOT_SERIALIZABLE, "the reply cannot be sent as JSON: " + ex.getOriginalMessage());
@@ -31,7 +31,7 @@ public sealed interface CallResult {
     }
 
     /** A reply that is serialized as JSON. */
-    record Written(String json) implements CallResult {
+    record Serialized(String json) implements CallResult {
     }
 
     /** A call that failed without a reply. */

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class CallStartLatch {
 
     /** How long calls wait for a child that does not signal readiness. */
-    private static final Duration LONGEST = Duration.ofSeconds(1);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(1);
 
     /** The shorter timeout for a child type that is known not to signal readiness. */
-    private static final Duration LONGEST_IN_SILENCE = Duration.ofMillis(10);
+    private static final Duration SILENT_TYPE_TIMEOUT = Duration.ofMillis(10);
 
     private @Nullable ChildMethods methods;
 
@@ -33,19 +33,19 @@ final class CallStartLatch {
     private boolean closed;
 
     /** Lets a child that checks frequently skip the lock. */
-    private volatile boolean asked;
+    private volatile boolean signaled;
 
     /** Arm the latch because the child is about to run. Until then, calls do not wait. */
-    synchronized void expect(ChildMethods methods) {
+    synchronized void arm(ChildMethods methods) {
         this.methods = methods;
-        this.readyBy = System.nanoTime() + (methods.isSilent() ? LONGEST_IN_SILENCE : LONGEST).toNanos();
-        this.asked = false;
+        this.readyBy = System.nanoTime() + (methods.isSilent() ? SILENT_TYPE_TIMEOUT : READY_TIMEOUT).toNanos();
+        this.signaled = false;
     }
 
     /** Signal that the child is ready. */
-    void asks() {
-        if (!this.asked) {
-            this.asked = true;
+    void signalReady() {
+        if (!this.signaled) {
+            this.signaled = true;
             ready();
         }
     }

@@ -29,19 +29,20 @@ final class Callee {
 
     private final BooleanSupplier stopped;
 
-    private final Runnable promising;
+    private final Runnable onPendingReply;
 
     /** Calls whose methods returned a future that has not completed yet. */
-    private final Map<Object, IncomingCall> promised = new LinkedHashMap<>();
+    private final Map<Object, IncomingCall> pendingReplies = new LinkedHashMap<>();
 
     /**
      * Create an instance for the given bean.
      * @param merging merges a serialized state into the bean's state
      * @param stopped whether an interrupt means that the child has to stop
-     * @param promising called when a method has returned a future
+     * @param onPendingReply called when a method has returned a future
      */
-    Callee(Object bean, ChildMethods methods, Consumer<byte[]> merging, BooleanSupplier stopped, Runnable promising) {
-        this.promising = promising;
+    Callee(Object bean, ChildMethods methods, Consumer<byte[]> merging, BooleanSupplier stopped,
+            Runnable onPendingReply) {
+        this.onPendingReply = onPendingReply;
         this.bean = bean;
         this.methods = methods;
         this.merging = merging;
@@ -57,7 +58,7 @@ final class Callee {
      * Execute a call and report its result to the caller.
      * @return the exception that was thrown, or {@code null} if there was none
      */
-    @Nullable Throwable carryOut(IncomingCall call) {
+    @Nullable Throwable execute(IncomingCall call) {
         if (call.replies() instanceof LocalTask task) {
             return task.run(call.key(), this.bean);
         }
@@ -72,7 +73,7 @@ final class Callee {
             Type declared = (target != null) ? target.reply() : void.class;
             CompletionStage<?> stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
             if (stage != null) {
-                promise(call, stage, declared);
+                awaitReply(call, stage, declared);
             }
             else {
                 call.succeed(reply, declared);
@@ -80,7 +81,8 @@ final class Callee {
             return null;
         }
         catch (JacksonException ex) {
-            call.fail(Reason.NOT_SERIALIZABLE, "the arguments do not match the method's parameters: " + ex.getOriginalMessage());
+            call.fail(Reason.NOT_SERIALIZABLE,
+                    "the arguments do not match the method's parameters: " + ex.getOriginalMessage());
             return ex;
         }
         catch (Throwable ex) {
@@ -108,15 +110,15 @@ final class Callee {
         }
     }
 
-    private void promise(IncomingCall call, CompletionStage<?> stage, Type declared) {
+    private void awaitReply(IncomingCall call, CompletionStage<?> stage, Type declared) {
         // The child may retain its future indefinitely. Capture a token instead of the
         // call, so that the future does not retain the arguments.
         Object token = new Object();
         synchronized (this) {
-            this.promised.put(token, call);
+            this.pendingReplies.put(token, call);
         }
         stage.whenComplete((reply, failure) -> {
-            IncomingCall open = takePromised(token);
+            IncomingCall open = removePendingReply(token);
             if (open == null) {
                 return;
             }
@@ -128,29 +130,30 @@ final class Callee {
                 open.threw((failure instanceof CompletionException && cause != null) ? cause : failure);
             }
         });
-        this.promising.run();
+        this.onPendingReply.run();
     }
 
-    private synchronized @Nullable IncomingCall takePromised(Object token) {
-        return this.promised.remove(token);
+    private synchronized @Nullable IncomingCall removePendingReply(Object token) {
+        return this.pendingReplies.remove(token);
     }
 
     /**
      * Drop pending replies whose callers have timed out, and return whether any remain.
      */
-    synchronized boolean dropExpiredPromises() {
-        this.promised.values().removeIf(IncomingCall::isExpired);
-        return !this.promised.isEmpty();
+    synchronized boolean dropExpiredReplies() {
+        this.pendingReplies.values().removeIf(IncomingCall::isExpired);
+        return !this.pendingReplies.isEmpty();
     }
 
     /** Fail all calls with a pending reply, because the child has stopped. */
-    void failPromised() {
+    void failPendingReplies() {
         List<IncomingCall> broken;
         synchronized (this) {
-            broken = List.copyOf(this.promised.values());
-            this.promised.clear();
+            broken = List.copyOf(this.pendingReplies.values());
+            this.pendingReplies.clear();
         }
-        broken.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped before its reply was complete"));
+        broken
+            .forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped before its reply was complete"));
     }
 
 }

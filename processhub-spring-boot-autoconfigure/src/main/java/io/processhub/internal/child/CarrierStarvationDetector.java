@@ -23,12 +23,12 @@ final class CarrierStarvationDetector implements Runnable {
 
     private static final Logger log = EscapingLogger.of(CarrierStarvationDetector.class);
 
-    private static final long PATIENCE = Duration.ofSeconds(2).toNanos();
+    private static final long REPORT_THRESHOLD = Duration.ofSeconds(2).toNanos();
 
     /**
      * The number of runs between scans of all threads. Suspects are checked on every run.
      */
-    private static final int LOOKS = 10;
+    private static final int RUNS_PER_SCAN = 10;
 
     private final Consumer<BiConsumer<ChildKey, Thread>> threads;
 
@@ -42,7 +42,7 @@ final class CarrierStarvationDetector implements Runnable {
 
     private volatile Map<ChildKey, String> found = Map.of();
 
-    private int looks;
+    private int runs;
 
     /**
      * Create a detector.
@@ -63,13 +63,13 @@ final class CarrierStarvationDetector implements Runnable {
     @Override
     public void run() {
         long now = System.nanoTime();
-        this.suspects.replaceAll((thread, suspect) -> look(thread, suspect, now));
+        this.suspects.replaceAll((thread, suspect) -> check(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
         this.seen.forEach((thread, key) -> suspect(key, thread, now));
         this.seen.clear();
-        if (this.looks++ % LOOKS == 0 && !VirtualThreadSchedulerTuner.areIdle()) {
+        if (this.runs++ % RUNS_PER_SCAN == 0 && !VirtualThreadSchedulerTuner.isSchedulerIdle()) {
             // A waiting thread occupies its carrier only if it is pinned, which is rare.
-            boolean all = VirtualThreadSchedulerTuner.OF_JVM.areShort();
+            boolean all = VirtualThreadSchedulerTuner.INSTANCE.isShortOfCarriers();
             this.threads.accept((key, thread) -> {
                 if ((all || thread.getState() == Thread.State.RUNNABLE) && !this.suspects.containsKey(thread)) {
                     this.seen.put(thread, key);
@@ -92,23 +92,23 @@ final class CarrierStarvationDetector implements Runnable {
         }
     }
 
-    private static Suspect look(Thread thread, Suspect suspect, long now) {
-        if (suspect.stack() != null || now - suspect.since() < PATIENCE || !suspect.carrier().equals(carrier(thread))) {
+    private static Suspect check(Thread thread, Suspect suspect, long now) {
+        if (suspect.stack() != null || now - suspect.since() < REPORT_THRESHOLD
+                || !suspect.carrier().equals(carrier(thread))) {
             return suspect;
         }
         String stack = Incarnation.stack(thread);
-        log.warn(
-                "Child {} has occupied a carrier thread for {} s because it is computing or blocked in native code,"
+        log.warn("Child {} has occupied a carrier thread for {} s because it is computing or blocked in native code,"
                 + " which may starve other virtual threads. If this is intended, run it on a platform thread with"
-                + " @HubProcess(computes = true).\n" + stack,
-                suspect.key(), Duration.ofNanos(now - suspect.since()).toSeconds());
+                + " @HubProcess(computes = true).\n" + stack, suspect.key(),
+                Duration.ofNanos(now - suspect.since()).toSeconds());
         return new Suspect(suspect.key(), suspect.carrier(), suspect.since(), stack);
     }
 
     /**
      * Return the name of the carrier on which a virtual thread is mounted, or {@code
-     * null} if it is not mounted. The JDK exposes this only through {@link
-     * Thread#toString()}.
+     * null} if it is not mounted. The JDK exposes this only through
+     * {@link Thread#toString()}.
      */
     private static @Nullable String carrier(Thread thread) {
         if (!thread.isVirtual() || !thread.isAlive()) {

@@ -35,7 +35,7 @@ public final class ChildMailbox {
      * The interval, in nanoseconds, at which running calls are checked while waiting for
      * them. Most calls finish within it.
      */
-    private static final long MOMENT = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ChildThread main;
 
@@ -47,15 +47,15 @@ public final class ChildMailbox {
 
     private final Consumer<byte[]> merging;
 
-    private final Consumer<List<IncomingCall>> back;
+    private final Consumer<List<IncomingCall>> returnedCalls;
 
-    private final Function<IncomingCall, ChildObserver.@Nullable Ending> watching;
+    private final Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver;
 
     private final CallQueue waiting;
 
     private final Map<Thread, ChildThread> running = new HashMap<>();
 
-    private final CallStartLatch readiness = new CallStartLatch();
+    private final CallStartLatch startLatch = new CallStartLatch();
 
     /** The call target, or {@code null} until the bean has been created. */
     private @Nullable Callee callee;
@@ -72,19 +72,19 @@ public final class ChildMailbox {
      * @param active whether the incarnation is active; may block briefly
      * @param restart restarts the incarnation; must not block
      * @param merging merges a serialized state into the bean's state
-     * @param back receives calls that are not executed; must not block
-     * @param watching called when a call starts; returns a callback for its end
+     * @param returnedCalls receives calls that are not executed; must not block
+     * @param callObserver called when a call starts; returns a callback for its end
      */
     public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
-            Consumer<byte[]> merging, Consumer<List<IncomingCall>> back,
-            Function<IncomingCall, ChildObserver.@Nullable Ending> watching) {
+            Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
+            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
         this.main = main;
-        this.watching = watching;
+        this.callObserver = callObserver;
         this.merging = merging;
         this.threads = threads;
         this.active = active;
         this.restart = restart;
-        this.back = back;
+        this.returnedCalls = returnedCalls;
         this.waiting = new CallQueue(main.monitor());
         main.serve(this);
     }
@@ -143,12 +143,12 @@ public final class ChildMailbox {
     /** Release the calls whose callers have timed out. */
     synchronized void dropExpired() {
         this.waiting.dropExpired();
-        boolean promised = this.callee != null && this.callee.dropExpiredPromises();
+        boolean promised = this.callee != null && this.callee.dropExpiredReplies();
         if (this.waiting.isEmpty() && !promised) {
             this.monitored = false;
             this.main.monitor().backlogs().remove(this);
         }
-        go();
+        startQueuedCalls();
     }
 
     /** Handle a {@link DeadlockProbe}, or the cancellation of a deadlocked call. */
@@ -207,7 +207,7 @@ public final class ChildMailbox {
     /** Start executing calls on the given bean. */
     public synchronized void open(Object bean, ChildMethods methods) {
         this.callee = new Callee(bean, methods, this.merging, this::isClosed, this::monitor);
-        go();
+        startQueuedCalls();
     }
 
     /**
@@ -215,18 +215,18 @@ public final class ChildMailbox {
      * start once the child is ready.
      * @see CallStartLatch
      */
-    void openSoon(Object bean, ChildMethods methods) {
-        this.readiness.expect(methods);
+    void openWhenReady(Object bean, ChildMethods methods) {
+        this.startLatch.arm(methods);
         open(bean, methods);
     }
 
     /** Signal that the child is ready for calls. */
-    void asks() {
-        this.readiness.asks();
+    void signalReady() {
+        this.startLatch.signalReady();
     }
 
     /** Start as many queued calls as may run now. */
-    private void go() {
+    private void startQueuedCalls() {
         Callee opened = this.callee;
         while (opened != null && !this.closed && (opened.isConcurrent() || this.running.isEmpty())) {
             IncomingCall call = this.waiting.poll();
@@ -264,16 +264,16 @@ public final class ChildMailbox {
     }
 
     private void work(IncomingCall call, Callee opened) {
-        VirtualThreadSchedulerTuner.goOn();
+        VirtualThreadSchedulerTuner.recordProgress();
         try {
-            this.readiness.await();
+            this.startLatch.await();
         }
         catch (InterruptedException ex) {
             log.debug("The child was stopped before the call started.", ex);
         }
         if (isClosed() || !this.active.getAsBoolean()) {
             // The calls behind this one must not run here either.
-            this.back.accept(drain(call));
+            this.returnedCalls.accept(drain(call));
         }
         else if (!call.isExpired()) {
             execute(call, opened);
@@ -283,8 +283,8 @@ public final class ChildMailbox {
     private void execute(IncomingCall call, Callee opened) {
         String operation = call.method().equals(ChildMethods.RECEIVE) ? "receive" : call.method();
         try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.restart)) {
-            ChildObserver.Ending ending = this.watching.apply(call);
-            Throwable thrown = opened.carryOut(call);
+            ChildObserver.EndCallback ending = this.callObserver.apply(call);
+            Throwable thrown = opened.execute(call);
             if (ending != null) {
                 ending.end(thrown);
             }
@@ -300,12 +300,12 @@ public final class ChildMailbox {
             this.waiting.count(-reserved);
         }
         notifyAll();
-        go();
+        startQueuedCalls();
     }
 
     private synchronized List<IncomingCall> drain(@Nullable IncomingCall first) {
         this.closed = true;
-        this.readiness.close();
+        this.startLatch.close();
         List<IncomingCall> all = new ArrayList<>();
         if (first != null) {
             all.add(first);
@@ -322,7 +322,7 @@ public final class ChildMailbox {
     void close() {
         List<IncomingCall> unbegun = drain(null);
         if (!unbegun.isEmpty()) {
-            this.back.accept(unbegun);
+            this.returnedCalls.accept(unbegun);
         }
     }
 
@@ -339,7 +339,7 @@ public final class ChildMailbox {
         }
         Callee opened = opened();
         if (opened != null) {
-            opened.failPromised();
+            opened.failPendingReplies();
         }
     }
 
@@ -355,7 +355,7 @@ public final class ChildMailbox {
                 if (left <= 0) {
                     return false;
                 }
-                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, MOMENT));
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, POLL_INTERVAL));
                 this.running.keySet().removeIf(JvmExit::isCalledBy);
             }
             return true;
@@ -380,7 +380,7 @@ public final class ChildMailbox {
     private synchronized void awaitQuiet() {
         while (!this.running.isEmpty()) {
             try {
-                TimeUnit.NANOSECONDS.timedWait(this, MOMENT);
+                TimeUnit.NANOSECONDS.timedWait(this, POLL_INTERVAL);
                 this.running.keySet().removeIf(JvmExit::isCalledBy);
             }
             catch (InterruptedException ex) {

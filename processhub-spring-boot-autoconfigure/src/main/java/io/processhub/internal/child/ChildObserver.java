@@ -30,7 +30,7 @@ public interface ChildObserver {
      * @return a callback for the end of the step, which may be invoked on another thread,
      * or {@code null} if the step is not observed
      */
-    @Nullable Ending begin(String hubId, Step step, ChildSpec spec);
+    @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec);
 
     /**
      * Called on the calling thread when this member makes a call.
@@ -38,7 +38,7 @@ public interface ChildObserver {
      * @return the context and callback for the call, or {@code null} if the call is not
      * observed, which avoids any further overhead
      */
-    default @Nullable Sending send(String hubId, ChildKey key, String method) {
+    default @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
         return null;
     }
 
@@ -49,25 +49,26 @@ public interface ChildObserver {
      * @return a callback that is invoked on the same thread when the method has returned,
      * or {@code null} if the call is not observed
      */
-    default @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
+    default @Nullable EndCallback handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
         return null;
     }
 
     /**
      * An observed outgoing call.
+     *
      * @param context entries to propagate to the member that executes the call
      * @param ending invoked when the call completes, usually on another thread
      */
-    record Sending(Map<String, String> context, Ending ending) {
+    record ObservedCall(Map<String, String> context, EndCallback ending) {
 
-        public Sending {
+        public ObservedCall {
             context = Map.copyOf(context);
         }
 
     }
 
     /** Callback that is invoked once when an observed operation ends. */
-    interface Ending {
+    interface EndCallback {
 
         /**
          * Report the end of the operation.

@@ -12,7 +12,7 @@ import io.processhub.Handover;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.state.CheckpointLane;
+import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.StoredState;
@@ -27,20 +27,20 @@ public final class ChildState {
 
     private static final Logger log = EscapingLogger.of(ChildState.class);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final StateClaim claim;
 
     private final Checkpoints checkpoints;
 
-    private final ExecutionState activity;
+    private final ExecutionState executionState;
 
     private final LongConsumer superseded;
 
     /** The state that was requested before the bean was created. */
-    private @Nullable CompletionStage<StoredState> early;
+    private @Nullable CompletionStage<StoredState> prefetched;
 
-    private volatile @Nullable Kept kept;
+    private volatile @Nullable Binding binding;
 
     private volatile boolean standingBy;
 
@@ -55,29 +55,30 @@ public final class ChildState {
      * Create an instance whose state has not been loaded yet.
      * @param superseded called with the newer epoch if another claim has opened the state
      */
-    public ChildState(StateClaim claim, Checkpoints checkpoints, ExecutionState activity, LongConsumer superseded) {
+    public ChildState(StateClaim claim, Checkpoints checkpoints, ExecutionState executionState,
+            LongConsumer superseded) {
         this.superseded = superseded;
         this.claim = claim;
         this.checkpoints = checkpoints;
-        this.activity = activity;
+        this.executionState = executionState;
     }
 
     /** A stateful bean and the writer of its checkpoints. */
-    private record Kept(StatefulBean bean, CheckpointLane lane) {
+    private record Binding(StatefulBean bean, CheckpointWriter lane) {
     }
 
     /**
      * Start loading the state before the bean is created.
      * @return a stage that completes when {@link #begin} no longer has to wait
      */
-    synchronized CompletionStage<?> ask() {
-        this.early = this.checkpoints.store().open(this.claim);
-        return this.early;
+    synchronized CompletionStage<?> prefetch() {
+        this.prefetched = this.checkpoints.store().open(this.claim);
+        return this.prefetched;
     }
 
-    private synchronized CompletionStage<StoredState> asked() {
-        CompletionStage<StoredState> asked = this.early;
-        this.early = null;
+    private synchronized CompletionStage<StoredState> takeOrLoad() {
+        CompletionStage<StoredState> asked = this.prefetched;
+        this.prefetched = null;
         return (asked != null) ? asked : this.checkpoints.store().open(this.claim);
     }
 
@@ -93,17 +94,17 @@ public final class ChildState {
             return false;
         }
         StoredState opened = open();
-        CheckpointLane lane = this.checkpoints.lane(this.claim);
-        byte[] unwritten = lane.begin(opened.version(), this.activity::isEntitled, this::refused);
+        CheckpointWriter lane = this.checkpoints.lane(this.claim);
+        byte[] unwritten = lane.begin(opened.version(), this.executionState::holdsClaim, this::onSuperseded);
         StatefulBean bean = new StatefulBean(this.claim.key(), handover, built, this.checkpoints.bytes(), limit());
-        this.kept = new Kept(bean, lane);
+        this.binding = new Binding(bean, lane);
         byte[] newest = (unwritten != null) ? unwritten : opened.bytes();
         return newest != null && bean.restore(newest);
     }
 
     /** Return whether the bean's state is persisted under the given epoch. */
-    boolean isKeptUnder(long epoch) {
-        return isKept() && this.claim.epoch() == epoch;
+    boolean isPersistedUnder(long epoch) {
+        return isPersisted() && this.claim.epoch() == epoch;
     }
 
     /** Ignore the bean's checkpoints, because it is not the only active replica. */
@@ -117,11 +118,11 @@ public final class ChildState {
      * wait for the store.
      */
     void standDown() {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used != null) {
             synchronized (used.lane()) {
                 this.standingBy = true;
-                this.kept = null;
+                this.binding = null;
             }
         }
     }
@@ -129,35 +130,38 @@ public final class ChildState {
     private StoredState open() throws InterruptedException {
         StoredState opened = tryToOpen(true);
         while (opened == null) {
-            Thread.sleep(PAUSE);
+            Thread.sleep(RETRY_DELAY);
             opened = tryToOpen(false);
         }
         if (opened.epoch() != this.claim.epoch() || opened.startId() != this.claim.startId()) {
-            refused(opened.epoch());
-            throw new ChildStateException(this.claim.key(), "owned by another claim with epoch " + opened.epoch(), null);
+            onSuperseded(opened.epoch());
+            throw new ChildStateException(this.claim.key(), "owned by another claim with epoch " + opened.epoch(),
+                    null);
         }
         return opened;
     }
 
     private @Nullable StoredState tryToOpen(boolean first) throws InterruptedException {
         try {
-            return asked().toCompletableFuture().get();
+            return takeOrLoad().toCompletableFuture().get();
         }
         catch (ExecutionException ex) {
             if (first) {
-                log.warn("Child {} is waiting for its state, which could not be loaded; will retry: {}", this.claim.key(), FailureText.withRoot(ex));
+                log.warn("Child {} is waiting for its state, which could not be loaded; will retry: {}",
+                        this.claim.key(), FailureText.withRoot(ex));
             }
             return null;
         }
     }
 
-    private void refused(long by) {
+    private void onSuperseded(long by) {
         if (this.standingBy) {
             return;
         }
         this.refused = true;
-        this.activity.fence();
-        log.warn("Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance.",
+        this.executionState.fence();
+        log.warn(
+                "Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance.",
                 this.claim.key(), by, this.claim.epoch());
         this.superseded.accept(by);
     }
@@ -168,7 +172,7 @@ public final class ChildState {
      * @see io.processhub.ChildContext#checkpoint
      */
     public void checkpoint(Object state) {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used == null && this.standingBy) {
             return;
         }
@@ -179,8 +183,8 @@ public final class ChildState {
         byte[] bytes = write(used.bean(), state);
         // Nothing is written without a valid lease. Queue the checkpoint anyway unless a
         // newer claim owns the state, because the child may restart on this member.
-        if (this.activity.isEntitled() || !this.refused) {
-            keep(used.lane(), bytes);
+        if (this.executionState.holdsClaim() || !this.refused) {
+            enqueue(used.lane(), bytes);
         }
     }
 
@@ -195,7 +199,7 @@ public final class ChildState {
     }
 
     /** Queue a checkpoint, unless it would overwrite a state that was handed over. */
-    private void keep(CheckpointLane lane, byte[] bytes) {
+    private void enqueue(CheckpointWriter lane, byte[] bytes) {
         synchronized (lane) {
             if (!this.sealed && !this.standingBy) {
                 lane.put(bytes);
@@ -207,13 +211,13 @@ public final class ChildState {
      * Return whether the bean's state is persisted. Always {@code false} before the bean
      * has been created.
      */
-    boolean isKept() {
-        return this.kept != null;
+    boolean isPersisted() {
+        return this.binding != null;
     }
 
     /** Warm up the serializer before the child is paused for a handover. */
     void prepareHandOver() {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used != null) {
             used.bean().prepare();
         }
@@ -221,14 +225,14 @@ public final class ChildState {
 
     /** Return whether {@link #prepareHandOver()} has nothing left to do. */
     boolean isPreparedForHandOver() {
-        Kept used = this.kept;
+        Binding used = this.binding;
         return used == null || used.bean().isPrepared();
     }
 
     /** Return whether the bean overrides {@link Handover#readyToMove()}. */
-    boolean consents() {
-        Kept used = this.kept;
-        return used != null && used.bean().consents();
+    boolean checksReadiness() {
+        Binding used = this.binding;
+        return used != null && used.bean().checksReadiness();
     }
 
     /**
@@ -236,21 +240,21 @@ public final class ChildState {
      * ready.
      * @return the reason why the child cannot move, or {@code null} if it can
      */
-    @Nullable String objection() throws InterruptedException {
-        Kept used = this.kept;
-        return (used != null && used.bean().consents()) ? used.bean().objection() : null;
+    @Nullable String notReadyReason() throws InterruptedException {
+        Binding used = this.binding;
+        return (used != null && used.bean().checksReadiness()) ? used.bean().notReadyReason() : null;
     }
 
     /**
-     * Export the state and wait until it is written and backed up, at most for {@link
-     * HandoverSettings#dataWait()}.
+     * Export the state and wait until it is written and backed up, at most for
+     * {@link HandoverSettings#dataWait()}.
      * @return the size of the state, or the reason for the failure
      * @throws InterruptedException if the child has to stop
      */
-    HandedOver handOver() throws InterruptedException {
-        Kept used = this.kept;
+    HandoverResult handOver() throws InterruptedException {
+        Binding used = this.binding;
         if (used == null) {
-            return new HandedOver(0, null);
+            return new HandoverResult(0, null);
         }
         this.sealed = true;
         boolean done = false;
@@ -258,11 +262,11 @@ public final class ChildState {
         try {
             byte[] bytes = used.bean().export();
             done = used.lane().putAndAwait(bytes, limit().minusNanos(System.nanoTime() - begin));
-            return new HandedOver(bytes.length,
+            return new HandoverResult(bytes.length,
                     done ? null : "the state was not written within " + limit().toMillis() + " ms");
         }
         catch (ChildStateException ex) {
-            return new HandedOver(0, String.valueOf(ex.getMessage()));
+            return new HandoverResult(0, String.valueOf(ex.getMessage()));
         }
         finally {
             this.sealed = done;
@@ -271,11 +275,12 @@ public final class ChildState {
 
     /**
      * The result of a handover.
+     *
      * @param bytes the size of the state, or 0 if there is none
      * @param problem the reason for the failure, or {@code null} if the handover
      * succeeded
      */
-    record HandedOver(int bytes, @Nullable String problem) {
+    record HandoverResult(int bytes, @Nullable String problem) {
     }
 
     private Duration limit() {
@@ -283,7 +288,7 @@ public final class ChildState {
     }
 
     /** Return whether a newer claim owns the state. */
-    boolean isRefused() {
+    boolean isSuperseded() {
         return this.refused;
     }
 
@@ -292,7 +297,7 @@ public final class ChildState {
      * child ran twice. Does nothing unless the bean overrides {@link Handover#merge}.
      */
     void offer(BiConsumer<ChildKey, byte[]> offers) {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used == null || !used.bean().merges()) {
             return;
         }
@@ -302,8 +307,8 @@ public final class ChildState {
             offers.accept(this.claim.key(), used.bean().export());
         }
         catch (RuntimeException ex) {
-            log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", this.claim.key(),
-                    ex.getMessage());
+            log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}",
+                    this.claim.key(), ex.getMessage());
         }
         catch (InterruptedException ex) {
             log.warn("The duplicate instance of child {} was interrupted while exporting its state; its state is lost.",
@@ -318,7 +323,7 @@ public final class ChildState {
      * be saved
      */
     void merge(byte[] theirs) {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used == null) {
             throw new ChildStateException(this.claim.key(), "this instance has no state to merge into", null);
         }
@@ -327,17 +332,18 @@ public final class ChildState {
     }
 
     /**
-     * Wait until the last checkpoint is written, at most for {@link
-     * HandoverSettings#dataWait()}. An unwritten checkpoint is retained for the next
-     * incarnation on this member.
+     * Wait until the last checkpoint is written, at most for
+     * {@link HandoverSettings#dataWait()}. An unwritten checkpoint is retained for the
+     * next incarnation on this member.
      */
     public void end() {
-        Kept used = this.kept;
+        Binding used = this.binding;
         if (used == null) {
             return;
         }
         if (!used.lane().flush(limit())) {
-            log.warn("The last checkpoint of child {} was not written; it is lost unless the child restarts on this member.",
+            log.warn(
+                    "The last checkpoint of child {} was not written; it is lost unless the child restarts on this member.",
                     this.claim.key());
         }
         synchronized (used.lane()) {
@@ -345,7 +351,7 @@ public final class ChildState {
         }
         // Clear the interrupt so that it does not disturb the remaining cleanup.
         Thread.interrupted();
-        this.checkpoints.leave(used.lane());
+        this.checkpoints.retain(used.lane());
     }
 
 }

@@ -33,7 +33,7 @@ public final class ChildThreads {
     /**
      * The delay before a stopping child is first checked. Most children end within it.
      */
-    private static final Duration MOMENT = Duration.ofMillis(100);
+    private static final Duration FIRST_CHECK_DELAY = Duration.ofMillis(100);
 
     private static final Duration RECHECK = Duration.ofMillis(500);
 
@@ -41,7 +41,7 @@ public final class ChildThreads {
 
     private final ChildHost children;
 
-    private final PrewarmedBeans preparations;
+    private final PrewarmedBeans prewarmedBeans;
 
     private final Predicate<ChildKey> claimed;
 
@@ -52,7 +52,7 @@ public final class ChildThreads {
 
     private final ScheduledThreadPoolExecutor watch;
 
-    private final CarrierStarvationDetector hogs = new CarrierStarvationDetector(
+    private final CarrierStarvationDetector carrierStarvation = new CarrierStarvationDetector(
             (action) -> this.running.values().forEach((incarnation) -> incarnation.forEachThread(action)));
 
     /**
@@ -63,31 +63,31 @@ public final class ChildThreads {
     public ChildThreads(ChildHost host, Predicate<ChildKey> claimed) {
         this.claimed = claimed;
         this.host = host;
-        this.children = host.with(this::hear);
-        this.preparations = new PrewarmedBeans(host.types(), host.checkpoints().bytes(), host.signals(),
+        this.children = host.with(this::onSignal);
+        this.prewarmedBeans = new PrewarmedBeans(host.types(), host.checkpoints().bytes(), host.signals(),
                 host.monitor());
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + host.hubId() + "-watch"));
     }
 
     /** Create a child's bean in advance of its migration to this member. */
     public void prepare(Effect.PrepareChild prepare) {
-        this.preparations.prepare(prepare.spec());
+        this.prewarmedBeans.prepare(prepare.spec());
     }
 
     /** Destroy the prepared bean of a child whose migration was canceled. */
     public void discard(ChildKey key) {
-        this.preparations.discard(key);
+        this.prewarmedBeans.discard(key);
     }
 
     public void start(Effect.StartChild start) {
         try {
-            Incarnation incarnation = new Incarnation(start, this.children, this.preparations, this.claimed);
+            Incarnation incarnation = new Incarnation(start, this.children, this.prewarmedBeans, this.claimed);
             this.running.put(start.spec().key(), incarnation);
             incarnation.start();
         }
         catch (RuntimeException | Error ex) {
             // Without this signal the coordinator would consider the child running.
-            hear(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
+            onSignal(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
                     start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
             throw ex;
         }
@@ -96,7 +96,7 @@ public final class ChildThreads {
     }
 
     /** Pass a signal to the coordinator. Usually called on the child's own thread. */
-    private void hear(CoordinatorInput signal) {
+    private void onSignal(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
             this.running.remove(exited.key());
             this.stuck.remove(exited.key());
@@ -112,10 +112,10 @@ public final class ChildThreads {
         }
     }
 
-    public void follow(Effect.ChangeClaim change) {
+    public void changeClaim(Effect.ChangeClaim change) {
         Incarnation incarnation = find(change.key(), change.epoch(), change.incarnation());
         if (incarnation != null) {
-            incarnation.claim().follow(change.claim());
+            incarnation.claim().changeClaim(change.claim());
             log.debug("Child {} is now {} (epoch {}).", change.key(), change.claim().role(), change.claim().epoch());
         }
     }
@@ -168,8 +168,8 @@ public final class ChildThreads {
      */
     private void watch(Incarnation incarnation, Predicate<Incarnation> stuck, long epoch) {
         Duration shutdown = incarnation.context().spec().shutdown();
-        watch(new WeakReference<>(incarnation), stuck, epoch, (shutdown.compareTo(MOMENT) > 0) ? shutdown : MOMENT,
-                MOMENT);
+        watch(new WeakReference<>(incarnation), stuck, epoch,
+                (shutdown.compareTo(FIRST_CHECK_DELAY) > 0) ? shutdown : FIRST_CHECK_DELAY, FIRST_CHECK_DELAY);
     }
 
     /** Check repeatedly, because the child may close the application at any time. */
@@ -181,7 +181,7 @@ public final class ChildThreads {
         }
         this.watch.schedule(() -> {
             Incarnation incarnation = watched.get();
-            if (incarnation != null && stuck.test(incarnation) && !isOver(incarnation)) {
+            if (incarnation != null && stuck.test(incarnation) && !hasEnded(incarnation)) {
                 watch(watched, stuck, epoch, left.minus(interval), RECHECK);
             }
         }, interval.toNanos(), TimeUnit.NANOSECONDS);
@@ -191,18 +191,17 @@ public final class ChildThreads {
      * Return whether the incarnation has ended. During shutdown, an incarnation whose own
      * thread is closing the application is ended here, because it cannot return.
      */
-    private boolean isOver(@Nullable Incarnation incarnation) {
+    private boolean hasEnded(@Nullable Incarnation incarnation) {
         return incarnation == null || !incarnation.isAlive()
-                || this.host.leaving().isUnderWay() && incarnation.endsIfExiting();
+                || this.host.shutdownFlag().isShuttingDown() && incarnation.endsIfExiting();
     }
 
     private void reportIfStuck(@Nullable Incarnation incarnation, Predicate<Incarnation> stuck, long epoch) {
-        if (incarnation != null && stuck.test(incarnation) && !isOver(incarnation)) {
+        if (incarnation != null && stuck.test(incarnation) && !hasEnded(incarnation)) {
             String stack = incarnation.stack();
             log.warn(
                     "Child {} is still running {} after it was asked to stop, and keeps its claim until it ends."
-                    + " Make sure that it returns when it is interrupted:\n"
-                            + stack,
+                            + " Make sure that it returns when it is interrupted:\n" + stack,
                     incarnation.key(), incarnation.context().spec().shutdown());
             this.stuck.add(incarnation.key());
             if (!this.running.containsKey(incarnation.key())) {
@@ -227,8 +226,8 @@ public final class ChildThreads {
     /**
      * Return the stack traces of the children that occupy a carrier thread for too long.
      */
-    public Map<ChildKey, String> hogs() {
-        return this.hogs.found();
+    public Map<ChildKey, String> carrierStarvation() {
+        return this.carrierStarvation.found();
     }
 
     /** Return the monitor of the children's calls and callbacks. */
@@ -251,7 +250,7 @@ public final class ChildThreads {
 
     /** Return whether this member is leaving and has no children left. */
     public boolean isDrained() {
-        return this.running.isEmpty() && this.host.leaving().isUnderWay();
+        return this.running.isEmpty() && this.host.shutdownFlag().isShuttingDown();
     }
 
     /**
@@ -277,19 +276,19 @@ public final class ChildThreads {
 
     /** Start monitoring the children's threads. */
     public void open() {
-        VirtualThreadSchedulerTuner.OF_JVM.add(this.hogs);
-        VirtualThreadSchedulerTuner.OF_JVM.add(this.host.monitor());
+        VirtualThreadSchedulerTuner.INSTANCE.add(this.carrierStarvation);
+        VirtualThreadSchedulerTuner.INSTANCE.add(this.host.monitor());
         if (!this.host.monitor().settings().addCarriers()) {
-            VirtualThreadSchedulerTuner.OF_JVM.veto(this);
+            VirtualThreadSchedulerTuner.INSTANCE.veto(this);
         }
     }
 
     public void close() {
-        VirtualThreadSchedulerTuner.OF_JVM.remove(this.hogs);
-        VirtualThreadSchedulerTuner.OF_JVM.remove(this.host.monitor());
-        VirtualThreadSchedulerTuner.OF_JVM.withdrawVeto(this);
+        VirtualThreadSchedulerTuner.INSTANCE.remove(this.carrierStarvation);
+        VirtualThreadSchedulerTuner.INSTANCE.remove(this.host.monitor());
+        VirtualThreadSchedulerTuner.INSTANCE.withdrawVeto(this);
         this.watch.shutdownNow();
-        this.preparations.close();
+        this.prewarmedBeans.close();
     }
 
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  * The probe is encoded in the context of a call to a reserved method. A member that runs
  * an older version rejects that method, so a cycle through such a member ends with a
  * timeout.
+ *
  * @param hops the calls on the probe's path, starting with the initiator's
  */
 record DeadlockProbe(List<Hop> hops) {

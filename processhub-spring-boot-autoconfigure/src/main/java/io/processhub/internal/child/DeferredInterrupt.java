@@ -32,7 +32,7 @@ final class DeferredInterrupt implements Runnable {
         TIMER.allowCoreThreadTimeOut(true);
     }
 
-    private final ExecutionState activity;
+    private final ExecutionState executionState;
 
     private final Thread thread;
 
@@ -46,8 +46,8 @@ final class DeferredInterrupt implements Runnable {
 
     private int checks;
 
-    DeferredInterrupt(ExecutionState activity, Thread thread, Duration shutdown, BooleanSupplier claimLost) {
-        this.activity = activity;
+    DeferredInterrupt(ExecutionState executionState, Thread thread, Duration shutdown, BooleanSupplier claimLost) {
+        this.executionState = executionState;
         this.thread = thread;
         this.shutdown = shutdown;
         this.claimLost = claimLost;
@@ -83,18 +83,18 @@ final class DeferredInterrupt implements Runnable {
 
     @Override
     public void run() {
-        if (!this.activity.isPending(this) || this.thread.getState() == Thread.State.TERMINATED) {
+        if (!this.executionState.isPending(this) || this.thread.getState() == Thread.State.TERMINATED) {
             return;
         }
         if (timeLeft().compareTo(this.shutdown.dividedBy(4)) <= 0) {
             // After an earlier interrupt, the child may be blocked in a finally block.
             if (!this.delivered || ThreadActivity.of(this.thread) == ThreadActivity.IO) {
-                this.activity.interrupt(this, true);
+                this.executionState.interrupt(this, true);
             }
             return;
         }
-        if (!this.delivered && (this.activity.mayBeFenced() || this.claimLost.getAsBoolean() || isIdle())) {
-            this.activity.interrupt(this, false);
+        if (!this.delivered && (this.executionState.mayBeFenced() || this.claimLost.getAsBoolean() || isIdle())) {
+            this.executionState.interrupt(this, false);
         }
         TIMER.schedule(this, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * Settings that control how a hub runs the code of its children.
+ *
  * @param maxQueuedBytes the maximum total size of the calls queued on this member
  * @param maxQueuedBytesPerChild the maximum total size of the calls queued for one child
  * @param blockedAfter how long a call or callback may run before it is reported

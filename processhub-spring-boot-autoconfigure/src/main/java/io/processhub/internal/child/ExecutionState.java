@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExecutionState {
 
     /** The lifecycle phase of an incarnation. */
-    enum Course {
+    enum Phase {
 
         /** The incarnation is running or about to run. */
         RUNNING,
@@ -31,13 +31,13 @@ public final class ExecutionState {
 
     }
 
-    private final LeaseEnd lease;
+    private final LeaseDeadline lease;
 
     private final Thread thread;
 
-    private final Runnable found;
+    private final Runnable onFenced;
 
-    private volatile Course course = Course.RUNNING;
+    private volatile Phase phase = Phase.RUNNING;
 
     /** Whether the incarnation has permanently lost the right to run, in any phase. */
     private volatile boolean fenced;
@@ -53,11 +53,11 @@ public final class ExecutionState {
 
     /**
      * Create an instance for an incarnation that is about to start.
-     * @param found called once, on whichever thread detects that the lease has expired;
-     * must not block
+     * @param onFenced called once, on whichever thread detects that the lease has
+     * expired; must not block
      */
-    public ExecutionState(LeaseEnd lease, Thread thread, Runnable found) {
-        this.found = found;
+    public ExecutionState(LeaseDeadline lease, Thread thread, Runnable onFenced) {
+        this.onFenced = onFenced;
         this.lease = lease;
         this.thread = thread;
     }
@@ -71,11 +71,11 @@ public final class ExecutionState {
      * until the member either renews it or stops the child.
      */
     boolean isActive() {
-        return isRunning() && isEntitled(false) && isRunning();
+        return isRunning() && holdsClaim(false) && isRunning();
     }
 
     private boolean isRunning() {
-        return this.course == Course.RUNNING;
+        return this.phase == Phase.RUNNING;
     }
 
     /**
@@ -83,8 +83,8 @@ public final class ExecutionState {
      * this method has returned {@code false}, it never returns {@code true} again. May
      * block like {@link #isActive()}, and briefly if the child has to stop.
      */
-    boolean isEntitled() {
-        return isEntitled(true);
+    boolean holdsClaim() {
+        return holdsClaim(true);
     }
 
     /**
@@ -92,8 +92,8 @@ public final class ExecutionState {
      * check concurrently, and none can undo another's fencing.
      * @param whenEnding whether to keep waiting for a renewal if the child has to stop
      */
-    private boolean isEntitled(boolean whenEnding) {
-        if (!this.fenced && (this.lease.isOver() || isLimited())) {
+    private boolean holdsClaim(boolean whenEnding) {
+        if (!this.fenced && (this.lease.isExpired() || isLimited())) {
             boolean renewed = this.lease.await(this::isRunning);
             if (!renewed && !isRunning()) {
                 if (!whenEnding) {
@@ -102,7 +102,7 @@ public final class ExecutionState {
                 renewed = this.lease.await();
             }
             if (!renewed || isLimited()) {
-                find();
+                fenceAndNotify();
             }
         }
         return !this.fenced;
@@ -112,14 +112,14 @@ public final class ExecutionState {
      * Fence the incarnation and notify the coordinator, because the child's thread may be
      * blocked and would not notice.
      */
-    private void find() {
+    private void fenceAndNotify() {
         boolean first;
         synchronized (this) {
             first = !this.fenced;
             this.fenced = true;
         }
         if (first) {
-            this.found.run();
+            this.onFenced.run();
         }
     }
 
@@ -128,8 +128,8 @@ public final class ExecutionState {
         return end != null && System.nanoTime() - end >= 0;
     }
 
-    Course course() {
-        return this.course;
+    Phase phase() {
+        return this.phase;
     }
 
     /** Fence the incarnation. The caller is responsible for stopping it. */
@@ -142,7 +142,7 @@ public final class ExecutionState {
      * for a renewal.
      */
     boolean mayBeFenced() {
-        return this.fenced || this.lease.isOver() || isLimited();
+        return this.fenced || this.lease.isExpired() || isLimited();
     }
 
     /** Stop the incarnation and interrupt it immediately. */
@@ -161,8 +161,8 @@ public final class ExecutionState {
     }
 
     private void markStopping() {
-        if (this.course != Course.ENDED) {
-            this.course = Course.STOPPING;
+        if (this.phase != Phase.ENDED) {
+            this.phase = Phase.STOPPING;
         }
     }
 
@@ -233,10 +233,10 @@ public final class ExecutionState {
      * @return {@code false} if the incarnation is not running
      */
     synchronized boolean freeze(DeferredInterrupt interrupt) {
-        if (this.course != Course.RUNNING) {
+        if (this.phase != Phase.RUNNING) {
             return false;
         }
-        this.course = Course.FROZEN;
+        this.phase = Phase.FROZEN;
         defer(interrupt);
         return true;
     }
@@ -247,8 +247,8 @@ public final class ExecutionState {
      * remaining calls and the cleanup have their own timeouts.
      */
     synchronized void returned() {
-        if (this.course == Course.RUNNING) {
-            this.course = Course.ENDED;
+        if (this.phase == Phase.RUNNING) {
+            this.phase = Phase.ENDED;
         }
         this.pending = null;
         Thread.interrupted();
@@ -256,7 +256,7 @@ public final class ExecutionState {
 
     /** Return whether the incarnation was stopped, paused or fenced. */
     boolean hasToEnd() {
-        return this.fenced || this.course == Course.FROZEN || this.course == Course.STOPPING;
+        return this.fenced || this.phase == Phase.FROZEN || this.phase == Phase.STOPPING;
     }
 
     /**
@@ -264,13 +264,13 @@ public final class ExecutionState {
      * @return {@code false} if the incarnation has to end instead
      */
     boolean resume() {
-        boolean entitled = isEntitled();
+        boolean entitled = holdsClaim();
         synchronized (this) {
-            if (this.course == Course.FROZEN && entitled) {
-                this.course = Course.RUNNING;
+            if (this.phase == Phase.FROZEN && entitled) {
+                this.phase = Phase.RUNNING;
                 Thread.interrupted();
             }
-            return this.course == Course.RUNNING;
+            return this.phase == Phase.RUNNING;
         }
     }
 

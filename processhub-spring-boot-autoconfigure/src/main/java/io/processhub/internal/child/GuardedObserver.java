@@ -17,34 +17,34 @@ public record GuardedObserver(ChildObserver observer) implements ChildObserver {
     private static final Logger log = EscapingLogger.of(GuardedObserver.class);
 
     @Override
-    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
-        return guarded(spec.key(), survive(spec.key(), () -> this.observer.begin(hubId, step, spec)));
+    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
+        return guarded(spec.key(), invokeSafely(spec.key(), () -> this.observer.begin(hubId, step, spec)));
     }
 
     @Override
-    public @Nullable Sending send(String hubId, ChildKey key, String method) {
-        Sending sending = survive(key, () -> this.observer.send(hubId, key, method));
+    public @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
+        ObservedCall sending = invokeSafely(key, () -> this.observer.send(hubId, key, method));
         return (sending == null) ? null
-                : new Sending(sending.context(), (failure) -> end(key, sending.ending(), failure));
+                : new ObservedCall(sending.context(), (failure) -> end(key, sending.ending(), failure));
     }
 
     @Override
-    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
-        return guarded(spec.key(), survive(spec.key(), () -> this.observer.handle(hubId, spec, method, context)));
+    public @Nullable EndCallback handle(String hubId, ChildSpec spec, String method, Map<String, String> context) {
+        return guarded(spec.key(), invokeSafely(spec.key(), () -> this.observer.handle(hubId, spec, method, context)));
     }
 
-    private static @Nullable Ending guarded(ChildKey key, @Nullable Ending ending) {
+    private static @Nullable EndCallback guarded(ChildKey key, @Nullable EndCallback ending) {
         return (ending == null) ? null : (failure) -> end(key, ending, failure);
     }
 
-    private static void end(ChildKey key, Ending ending, @Nullable Throwable failure) {
-        survive(key, () -> {
+    private static void end(ChildKey key, EndCallback ending, @Nullable Throwable failure) {
+        invokeSafely(key, () -> {
             ending.end(failure);
             return null;
         });
     }
 
-    private static <T> @Nullable T survive(ChildKey key, Supplier<@Nullable T> call) {
+    private static <T> @Nullable T invokeSafely(ChildKey key, Supplier<@Nullable T> call) {
         try {
             return call.get();
         }

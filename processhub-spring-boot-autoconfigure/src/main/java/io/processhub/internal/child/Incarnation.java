@@ -49,7 +49,7 @@ final class Incarnation implements ChildInbox {
 
     private final ChildHost host;
 
-    private final PrewarmedBeans preparations;
+    private final PrewarmedBeans prewarmedBeans;
 
     private final Predicate<ChildKey> claimed;
 
@@ -59,11 +59,11 @@ final class Incarnation implements ChildInbox {
 
     private final AtomicBoolean begun = new AtomicBoolean();
 
-    private final ExecutionState activity;
+    private final ExecutionState executionState;
 
-    private final Freezing freezing;
+    private final MigrationPause freezing;
 
-    private final RoleSignals roles;
+    private final RoleNotifier roles;
 
     private final ActingClaim acting;
 
@@ -73,7 +73,7 @@ final class Incarnation implements ChildInbox {
 
     private volatile ChildMailbox mailbox;
 
-    private final LifecycleNotifier observation;
+    private final LifecycleNotifier lifecycleNotifier;
 
     private volatile @Nullable Runnable unsubscribe;
 
@@ -84,19 +84,20 @@ final class Incarnation implements ChildInbox {
      * Create an incarnation that has not started.
      * @param claimed whether the registry shows a claim of this member for a child
      */
-    Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans preparations, Predicate<ChildKey> claimed) {
+    Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans prewarmedBeans, Predicate<ChildKey> claimed) {
         this.claimed = claimed;
         this.start = start;
         this.host = host;
-        this.preparations = preparations;
-        this.observation = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
+        this.prewarmedBeans = prewarmedBeans;
+        this.lifecycleNotifier = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
         this.main = new ChildThread(host.monitor(), key());
-        this.thread = threads(host.hubId() + "/" + LogText.inLine(key()) + "#" + number()).newThread(this::live);
-        this.activity = new ExecutionState(host.lease(), this.thread, this::fenced);
-        this.acting = new ActingClaim(start, host, this.activity, this::follows);
-        this.context = new IncarnationContext(start, this.activity, this.acting, this::asked);
-        this.freezing = new Freezing(this, this.activity, this.acting::state, host);
-        this.roles = new RoleSignals(key(), this.thread.getName(), host.redundancy()::signals);
+        this.thread = threads(host.hubId() + "/" + LogText.inLine(key()) + "#" + number())
+            .newThread(this::runMainThread);
+        this.executionState = new ExecutionState(host.lease(), this.thread, this::fenced);
+        this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
+        this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed);
+        this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
+        this.roles = new RoleNotifier(key(), this.thread.getName(), host.redundancy()::signals);
         this.roles.add(start.claim().role());
         this.mailbox = newMailbox();
     }
@@ -113,9 +114,9 @@ final class Incarnation implements ChildInbox {
      * Mark the child as ready for calls. Only the main thread counts, because called
      * methods may use the context too.
      */
-    private void asked() {
+    private void onContextUsed() {
         if (Thread.currentThread() == this.thread) {
-            this.mailbox.asks();
+            this.mailbox.signalReady();
         }
     }
 
@@ -137,17 +138,17 @@ final class Incarnation implements ChildInbox {
      * would monopolize one of the few carriers of virtual threads.
      */
     private Threads threads(String name) {
-        return this.host.types().computes(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
+        return this.host.types().isCpuBound(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
     }
 
     private ChildMailbox newMailbox() {
         return new ChildMailbox(this.main, threads(this.thread.getName() + "/call"), this.context::isActive,
-                this::fenced, (theirs) -> this.acting.state().merge(theirs), this::giveBack,
+                this::fenced, (theirs) -> this.acting.state().merge(theirs), this::returnCalls,
                 (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
     }
 
-    private void giveBack(List<IncomingCall> unstarted) {
+    private void returnCalls(List<IncomingCall> unstarted) {
         List<IncomingCall> calls = new ArrayList<>();
         for (IncomingCall call : unstarted) {
             if (call.replies() instanceof LocalTask task) {
@@ -158,7 +159,7 @@ final class Incarnation implements ChildInbox {
             }
         }
         if (!calls.isEmpty()) {
-            this.host.back().accept(calls);
+            this.host.returnedCalls().accept(calls);
         }
     }
 
@@ -168,12 +169,12 @@ final class Incarnation implements ChildInbox {
             return CompletableFuture.completedFuture(false);
         }
         LocalTask task = new LocalTask(operation, action, this::hasActiveRole, new CompletableFuture<>());
-        ChildObserver.Sending sending = this.host.observer().send(this.host.hubId(), key(), operation);
+        ChildObserver.ObservedCall sending = this.host.observer().send(this.host.hubId(), key(), operation);
         if (sending != null) {
             task.executed().thenRun(() -> sending.ending().end(null));
         }
         IncomingCall call = new IncomingCall(this.context.member(), key(), 0, 0, operation,
-                new IncomingArguments.Written("[]", this.host.types().json()), System.nanoTime() + NO_TIMEOUT, task,
+                new IncomingArguments.Serialized("[]", this.host.types().json()), System.nanoTime() + NO_TIMEOUT, task,
                 (sending != null) ? sending.context() : Map.of());
         if (!this.mailbox.offer(List.of(call))) {
             task.drop();
@@ -197,8 +198,8 @@ final class Incarnation implements ChildInbox {
         return startEpoch() == epoch && number() == number;
     }
 
-    private void follows(Claim claim) {
-        if (this.context.follow(claim)) {
+    private void onClaimApplied(Claim claim) {
+        if (this.context.changeClaim(claim)) {
             this.roles.add(claim.role());
             activate();
         }
@@ -210,7 +211,7 @@ final class Incarnation implements ChildInbox {
      * runs.
      */
     void start() {
-        CompletionStage<?> loaded = this.acting.ask();
+        CompletionStage<?> loaded = this.acting.prefetchState();
         this.unsubscribe = this.host.types().subscribe(this.start.spec().type(), this);
         loaded.whenComplete((state, failure) -> begin());
     }
@@ -237,7 +238,7 @@ final class Incarnation implements ChildInbox {
         // A hot move without handover transfers the claim before the stop. That must not
         // count as losing the claim.
         boolean held = this.claimed.test(key());
-        return new DeferredInterrupt(this.activity, this.thread, this.context.spec().shutdown(),
+        return new DeferredInterrupt(this.executionState, this.thread, this.context.spec().shutdown(),
                 () -> held && !this.claimed.test(key()));
     }
 
@@ -247,12 +248,12 @@ final class Incarnation implements ChildInbox {
      * interrupted
      */
     void stop(boolean orderly) {
-        this.observation.stopping();
+        this.lifecycleNotifier.stopping();
         if (orderly) {
-            this.activity.stop(deferredInterrupt());
+            this.executionState.stop(deferredInterrupt());
         }
         else {
-            this.activity.stop();
+            this.executionState.stop();
         }
         this.mailbox.close();
         this.roles.close();
@@ -265,13 +266,13 @@ final class Incarnation implements ChildInbox {
         this.offersState = true;
     }
 
-    Freezing freezing() {
+    MigrationPause freezing() {
         return this.freezing;
     }
 
     /** Stop accepting calls, because the child has been signaled to pause. */
     void frozen(ChildMailbox of) {
-        this.observation.stopping();
+        this.lifecycleNotifier.stopping();
         of.close();
         begin();
     }
@@ -310,8 +311,8 @@ final class Incarnation implements ChildInbox {
      * Run the child on its main thread. The exit is always reported to the coordinator,
      * which otherwise would never restart the child.
      */
-    private void live() {
-        VirtualThreadSchedulerTuner.goOn();
+    private void runMainThread() {
+        VirtualThreadSchedulerTuner.recordProgress();
         this.main.enter();
         ExitReason reason = new ExitReason.Failed("ended for an unknown reason");
         try {
@@ -327,7 +328,7 @@ final class Incarnation implements ChildInbox {
         if (subscription != null) {
             subscription.run();
         }
-        this.observation.ended();
+        this.lifecycleNotifier.ended();
         this.host.signals().accept(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
     }
 
@@ -339,7 +340,7 @@ final class Incarnation implements ChildInbox {
     boolean endsIfExiting() {
         boolean exiting = JvmExit.isCalledBy(this.thread);
         if (exiting) {
-            this.activity.cancelInterrupt();
+            this.executionState.cancelInterrupt();
             Threads.virtual(this.thread.getName() + "/end").start(() -> {
                 try {
                     this.mailbox.end(this.context.spec().shutdown());
@@ -397,8 +398,8 @@ final class Incarnation implements ChildInbox {
         this.mailbox.end(this.context.spec().shutdown());
         // Without a quorum strategy, a fenced incarnation may hold state that the
         // surviving instance has never seen.
-        if (this.offersState || this.acting.state().isRefused() && !this.host.lease().isRequired()) {
-            this.acting.state().offer(this.host.offers());
+        if (this.offersState || this.acting.state().isSuperseded() && !this.host.lease().isRequired()) {
+            this.acting.state().offer(this.host.stateOffers());
         }
         this.acting.end();
         if (instance != null) {
@@ -417,8 +418,8 @@ final class Incarnation implements ChildInbox {
         while (true) {
             Throwable thrown = null;
             try {
-                if (this.activity.course() == ExecutionState.Course.RUNNING) {
-                    this.mailbox.openSoon(instance.process(), ChildMethods.of(instance.type()));
+                if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
+                    this.mailbox.openWhenReady(instance.process(), ChildMethods.of(instance.type()));
                     activate();
                     instance.process().run(this.context);
                 }
@@ -438,23 +439,23 @@ final class Incarnation implements ChildInbox {
      * @return the exit reason, or {@code null} if the child resumes
      */
     private @Nullable ExitReason returned(@Nullable Throwable thrown) throws InterruptedException {
-        Duration grace = this.activity.timeLeft(this.context.spec().shutdown());
-        this.activity.returned();
+        Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
+        this.executionState.returned();
         ExitReason reason = reason(thrown);
         this.mailbox.end(grace);
-        if (this.activity.course() != ExecutionState.Course.FROZEN || !this.freezing.goesOn()) {
+        if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !this.freezing.handOverOrResume()) {
             return reason;
         }
-        this.observation.resumed();
+        this.lifecycleNotifier.resumed();
         this.mailbox = newMailbox();
         return null;
     }
 
     private ExitReason reason(@Nullable Throwable thrown) {
-        if (this.activity.hasToEnd()) {
+        if (this.executionState.hasToEnd()) {
             return new ExitReason.Stopped();
         }
-        if (thrown != null && this.host.leaving().isUnderWay()) {
+        if (thrown != null && this.host.shutdownFlag().isShuttingDown()) {
             log.debug("Child {} threw an exception during shutdown; it will restart on another member.", key(), thrown);
             return new ExitReason.Stopped();
         }
@@ -462,15 +463,15 @@ final class Incarnation implements ChildInbox {
     }
 
     private ChildTypes.Instance create() throws Exception {
-        this.observation.starting();
+        this.lifecycleNotifier.starting();
         try {
-            PrewarmedBeans.PreparedBean bean = this.preparations.takeOrBuild(this.start.spec());
+            PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec());
             this.context.built(bean.spec(), bean.instance().args());
-            this.observation.started(null);
+            this.lifecycleNotifier.started(null);
             return bean.instance();
         }
         catch (Throwable ex) {
-            this.observation.started(ex);
+            this.lifecycleNotifier.started(ex);
             throw ex;
         }
     }

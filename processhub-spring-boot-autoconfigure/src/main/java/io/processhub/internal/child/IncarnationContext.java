@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncarnationContext implements ChildContext<@Nullable Object> {
 
-    private final ExecutionState activity;
+    private final ExecutionState executionState;
 
     private final ActingClaim acting;
 
-    private final Runnable asked;
+    private final Runnable onUse;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -36,15 +36,15 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
 
     /**
      * Create the context of an incarnation whose bean has not been created yet.
-     * @param asked called each time the child checks whether it is active, saves a
+     * @param onUse called each time the child checks whether it is active, saves a
      * checkpoint or sleeps
      */
-    IncarnationContext(Effect.StartChild start, ExecutionState activity, ActingClaim acting, Runnable asked) {
+    IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, Runnable onUse) {
         this.spec = start.spec();
         this.claim = start.claim();
-        this.activity = activity;
+        this.executionState = executionState;
         this.acting = acting;
-        this.asked = asked;
+        this.onUse = onUse;
     }
 
     ChildSpec spec() {
@@ -61,7 +61,7 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
     }
 
     /** Switch to another claim, and return whether the role has changed. */
-    boolean follow(Claim next) {
+    boolean changeClaim(Claim next) {
         Role before = this.claim.role();
         this.claim = next;
         return next.role() != before;
@@ -104,20 +104,20 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
 
     @Override
     public boolean isActive() {
-        this.asked.run();
-        return this.activity.isActive();
+        this.onUse.run();
+        return this.executionState.isActive();
     }
 
     @Override
     public void checkpoint(Object state) {
-        this.asked.run();
+        this.onUse.run();
         this.acting.state().checkpoint(state);
     }
 
     @Override
     public void sleep(Duration duration) throws InterruptedException {
-        this.asked.run();
-        this.activity.sleep(duration);
+        this.onUse.run();
+        this.executionState.sleep(duration);
     }
 
 }

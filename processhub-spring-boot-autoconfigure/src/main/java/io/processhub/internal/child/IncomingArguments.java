@@ -19,7 +19,7 @@ public sealed interface IncomingArguments {
     default long size() {
         long size = CALL_OVERHEAD;
         switch (this) {
-            case Written written -> size += written.text().length();
+            case Serialized written -> size += written.text().length();
             case Shared shared -> {
                 for (Object value : shared.live()) {
                     size += SharedValues.sizeOf(value);
@@ -49,7 +49,7 @@ public sealed interface IncomingArguments {
      */
     static IncomingArguments of(@Nullable Object[] values, Type[] declared, ValueJson json, boolean near) {
         return (near && json.areShared(values)) ? new Shared(values, declared, json)
-                : new Written(json.sendable(json.writeAll(values, declared)), json);
+                : new Serialized(json.sendable(json.writeAll(values, declared)), json);
     }
 
     /**
@@ -57,7 +57,7 @@ public sealed interface IncomingArguments {
      * because state has its own limit.
      */
     static IncomingArguments ofState(@Nullable Object[] values, Type[] declared, ValueJson json) {
-        return new Written(json.writeAll(values, declared), json);
+        return new Serialized(json.writeAll(values, declared), json);
     }
 
     /** Immutable arguments that are passed by reference. */
@@ -88,7 +88,7 @@ public sealed interface IncomingArguments {
     }
 
     /** Arguments that are serialized as JSON. */
-    record Written(String text, ValueJson json) implements IncomingArguments {
+    record Serialized(String text, ValueJson json) implements IncomingArguments {
 
         @Override
         public @Nullable Object[] values(Type[] types) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call that is queued or executing on the child's member.
+ *
  * @param deadline the {@link System#nanoTime()} at which the caller times out
  * @param context the entries that were propagated from the caller
  */
@@ -45,17 +46,17 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
      */
     void succeed(@Nullable Object value, Type declared) {
         ValueJson json = this.args.json();
-        this.replies.answered(this.key, this.number,
+        this.replies.completed(this.key, this.number,
                 json.areShared(value) ? new CallResult.Shared(value) : CallResult.written(value, declared, json));
     }
 
     void fail(Reason reason, String text) {
-        this.replies.answered(this.key, this.number, CallResult.Failed.of(reason, text));
+        this.replies.completed(this.key, this.number, CallResult.Failed.of(reason, text));
     }
 
     void threw(Throwable thrown) {
         CallFailures.log(this.key, this.method, thrown);
-        this.replies.answered(this.key, this.number, new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
+        this.replies.completed(this.key, this.number, new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
                 "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName())));
     }
 

@@ -10,9 +10,9 @@ import java.util.Set;
 final class JvmExit {
 
     /** The class that closes the application's hubs and waits for their children. */
-    private static final String CLOSER = "io.processhub.internal.hub.HubLifecycle";
+    private static final String LIFECYCLE_CLASS = "io.processhub.internal.hub.HubLifecycle";
 
-    private static final Set<String> CLOSING = Set.of("stop", "handOver");
+    private static final Set<String> SHUTDOWN_METHODS = Set.of("stop", "handOver");
 
     private JvmExit() {
     }
@@ -23,7 +23,7 @@ final class JvmExit {
 
     private static boolean isEnd(StackTraceElement frame) {
         return frame.getClassName().equals(Runtime.class.getName()) && frame.getMethodName().equals("exit")
-                || frame.getClassName().equals(CLOSER) && CLOSING.contains(frame.getMethodName());
+                || frame.getClassName().equals(LIFECYCLE_CLASS) && SHUTDOWN_METHODS.contains(frame.getMethodName());
     }
 
 }

@@ -16,9 +16,9 @@ final class LifecycleNotifier {
 
     private final ChildSpec spec;
 
-    private ChildObserver.@Nullable Ending start;
+    private ChildObserver.@Nullable EndCallback start;
 
-    private ChildObserver.@Nullable Ending stop;
+    private ChildObserver.@Nullable EndCallback stop;
 
     private boolean ended;
 
@@ -55,11 +55,11 @@ final class LifecycleNotifier {
         end(this.stop, null);
     }
 
-    private ChildObserver.@Nullable Ending begin(ChildObserver.Step step) {
+    private ChildObserver.@Nullable EndCallback begin(ChildObserver.Step step) {
         return this.observer.begin(this.hubId, step, this.spec);
     }
 
-    private static void end(ChildObserver.@Nullable Ending ending, @Nullable Throwable failure) {
+    private static void end(ChildObserver.@Nullable EndCallback ending, @Nullable Throwable failure) {
         if (ending != null) {
             ending.end(failure);
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event listener or scheduled method that is queued in a mailbox like a call. It acts
  * as the call's {@link CallReplies}, and is not redelivered to another incarnation.
+ *
  * @param allowed whether the child has the active role
  * @param executed completed with whether the action was run
  */
@@ -42,7 +43,7 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
     }
 
     @Override
-    public void taken(ChildKey key, long batch, boolean inTurn) {
+    public void accepted(ChildKey key, long batch, boolean inTurn) {
     }
 
     @Override
@@ -52,7 +53,7 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
 
     /** Called only if the mailbox is full. */
     @Override
-    public void answered(ChildKey key, long number, CallResult outcome) {
+    public void completed(ChildKey key, long number, CallResult outcome) {
         CallFailures.log(key, this.operation,
                 new IllegalStateException("Skipped, because the child's mailbox is full."));
         drop();

@@ -44,7 +44,7 @@ public final class OutgoingCall {
     /**
      * Create a call that has not been sent yet.
      * @param deadline the {@link System#nanoTime()} at which the call times out
-     * @param context the entries to propagate, see {@link ChildObserver.Sending}
+     * @param context the entries to propagate, see {@link ChildObserver.ObservedCall}
      */
     public OutgoingCall(ChildKey key, String method, IncomingArguments args, Type replyType, long deadline,
             Executor executor, Map<String, String> context) {
@@ -89,7 +89,7 @@ public final class OutgoingCall {
 
     /** Return the length of the JSON arguments, or 0 if they have not been serialized. */
     public int length() {
-        return (this.args instanceof IncomingArguments.Written written) ? written.text().length() : 0;
+        return (this.args instanceof IncomingArguments.Serialized written) ? written.text().length() : 0;
     }
 
     public boolean isExpired(long now) {
@@ -142,7 +142,7 @@ public final class OutgoingCall {
         return switch (outcome) {
             case CallResult.Shared shared when SharedValues.isReadAs(this.replyType, shared.value()) -> shared.value();
             case CallResult.Shared shared -> value(CallResult.written(shared.value(), Object.class, this.args.json()));
-            case CallResult.Written written -> read(written.json());
+            case CallResult.Serialized written -> read(written.json());
             case CallResult.Failed failed -> throw new ChildCallException(this.key, failed.failure().reason(),
                     "child '" + this.key + "': " + failed.failure().text(), failed.failure().thrown());
         };

@@ -15,7 +15,7 @@ import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.HandoverType;
-import io.processhub.internal.state.StateBytes;
+import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class PrewarmedBeans {
 
     private final ChildTypes types;
 
-    private final StateBytes states;
+    private final StateCodec states;
 
     private final Consumer<CoordinatorInput> signals;
 
@@ -46,7 +46,7 @@ final class PrewarmedBeans {
      * Create an instance without prepared beans.
      * @param signals notified when a bean has been created or its creation has failed
      */
-    PrewarmedBeans(ChildTypes types, StateBytes states, Consumer<CoordinatorInput> signals, ExecutionMonitor monitor) {
+    PrewarmedBeans(ChildTypes types, StateCodec states, Consumer<CoordinatorInput> signals, ExecutionMonitor monitor) {
         this.monitor = monitor;
         this.types = types;
         this.states = states;
@@ -58,6 +58,7 @@ final class PrewarmedBeans {
 
     /**
      * A child's bean, created either in advance or on demand.
+     *
      * @param spec the spec after all customizers have been applied
      */
     record PreparedBean(ChildSpec spec, ChildTypes.Instance instance) {

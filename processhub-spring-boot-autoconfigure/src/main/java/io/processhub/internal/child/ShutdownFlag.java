@@ -20,7 +20,7 @@ public final class ShutdownFlag {
      * Return whether the flag is set or the JVM is exiting. Other shutdown hooks run
      * concurrently, and may close resources before the flag is set.
      */
-    public boolean isUnderWay() {
+    public boolean isShuttingDown() {
         return this.begun.get() || isJvmEnding();
     }
 

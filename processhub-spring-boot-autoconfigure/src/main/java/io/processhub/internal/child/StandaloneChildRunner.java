@@ -27,8 +27,8 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.SingleStateStore;
-import io.processhub.internal.state.StateBytes;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateCodec;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -59,7 +59,7 @@ public final class StandaloneChildRunner {
 
     private final HandoverType handover;
 
-    private final StateBytes bytes;
+    private final StateCodec bytes;
 
     private final SingleStateStore states;
 
@@ -75,7 +75,7 @@ public final class StandaloneChildRunner {
 
     private final CompletableFuture<@Nullable String> moved = new CompletableFuture<>();
 
-    private volatile CompletableFuture<@Nullable Void> followed = new CompletableFuture<>();
+    private volatile CompletableFuture<@Nullable Void> roleChanged = new CompletableFuture<>();
 
     private Claim claim;
 
@@ -102,23 +102,23 @@ public final class StandaloneChildRunner {
         this.json = ValueJson.of(modules);
         this.key = spec.key();
         this.handover = HandoverType.of(ResolvableType.forClass(type));
-        LeaseEnd lease = new LeaseEnd(this.clock, false, Duration.ZERO);
+        LeaseDeadline lease = new LeaseDeadline(this.clock, false, Duration.ZERO);
         StateSerializer serializer = new JsonStateSerializer(this.json);
-        this.bytes = new StateBytes(serializer, StateKeeping.DEFAULT_MAX_STATE_SIZE);
+        this.bytes = new StateCodec(serializer, StateSettings.DEFAULT_MAX_STATE_SIZE);
         this.states = new SingleStateStore((state != null)
-                ? new StoredState(START, 0, 1, this.bytes.writeUnproven(this.key, state, this.handover.state()))
+                ? new StoredState(START, 0, 1, this.bytes.writeUnverified(this.key, state, this.handover.state()))
                 : null);
-        Checkpoints checkpoints = new Checkpoints(new StateKeeping(this.states, serializer,
-                StateKeeping.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT));
+        Checkpoints checkpoints = new Checkpoints(new StateSettings(this.states, serializer,
+                StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT));
         ResolvableType args = argsType(type, spec.args());
         ChildTypes types = new OneType(child, args, new ArgsJson(this.json));
-        ChildHost host = new ChildHost("test", types, lease, checkpoints, StandaloneChildRunner::giveBack,
+        ChildHost host = new ChildHost("test", types, lease, checkpoints, StandaloneChildRunner::failStopped,
                 ChildObserver.NONE, (key, theirs) -> {
-                }, this::hear, (event) -> {
+                }, this::onSignal, (event) -> {
                 }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT));
         this.claim = new Claim(MEMBER, 1, role, Claim.State.STARTING, 1, null);
         this.incarnation = new Incarnation(new Effect.StartChild(spec.args(types.encode(spec)), this.claim, START),
-                host, new PrewarmedBeans(types, this.bytes, this::hear, host.monitor()), (_) -> true);
+                host, new PrewarmedBeans(types, this.bytes, this::onSignal, host.monitor()), (_) -> true);
     }
 
     /**
@@ -130,17 +130,17 @@ public final class StandaloneChildRunner {
         return (declared.resolve() == null && args != null) ? ResolvableType.forClass(args.getClass()) : declared;
     }
 
-    private static void giveBack(List<IncomingCall> calls) {
+    private static void failStopped(List<IncomingCall> calls) {
         calls.forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped or has ended"));
     }
 
-    private void hear(CoordinatorInput signal) {
+    private void onSignal(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
             this.moved.complete(null);
-            this.followed.complete(null);
+            this.roleChanged.complete(null);
             this.end.complete(exited.reason());
         }
-        else if (signal instanceof CoordinatorInput.MoveRefused refused) {
+        else if (signal instanceof CoordinatorInput.MoveRejected refused) {
             this.moved.complete(refused.reason());
         }
     }
@@ -174,15 +174,15 @@ public final class StandaloneChildRunner {
      * Change the child's role. A promotion increments the epoch.
      * @return a future that completes when the child has the role or has ended
      */
-    public synchronized CompletableFuture<@Nullable Void> follow(Role role) {
+    public synchronized CompletableFuture<@Nullable Void> changeRole(Role role) {
         if (role == this.claim.role()) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
-        this.followed = answer;
+        this.roleChanged = answer;
         this.claim = new Claim(MEMBER, this.claim.epoch() + ((role == Role.ACTIVE) ? 1 : 0), role, Claim.State.RUNNING,
                 1, null);
-        this.incarnation.claim().follow(this.claim);
+        this.incarnation.claim().changeClaim(this.claim);
         return answer;
     }
 
@@ -199,7 +199,7 @@ public final class StandaloneChildRunner {
     }
 
     /** Return whether the child's checkpoints are currently persisted. */
-    public boolean keepsStates() {
+    public boolean persistsState() {
         return !this.leaseLost && role() == Role.ACTIVE;
     }
 
@@ -236,11 +236,11 @@ public final class StandaloneChildRunner {
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout) {
         OutgoingCall call = new OutgoingCall(key, method.id(),
-                new IncomingArguments.Written(this.json.writeAll(args, method.parameters()), this.json), method.reply(),
-                System.nanoTime() + timeout.toNanos(), Runnable::run, Map.of());
+                new IncomingArguments.Serialized(this.json.writeAll(args, method.parameters()), this.json),
+                method.reply(), System.nanoTime() + timeout.toNanos(), Runnable::run, Map.of());
         IncomingCall incoming = call.toLocal(MEMBER, this.calls.incrementAndGet(), 0, new OneReply(call));
         if (!this.incarnation.mailbox().offer(List.of(incoming))) {
-            giveBack(List.of(incoming));
+            failStopped(List.of(incoming));
         }
         return call.future().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -248,7 +248,7 @@ public final class StandaloneChildRunner {
     private record OneReply(OutgoingCall call) implements CallReplies {
 
         @Override
-        public void taken(ChildKey key, long batch, boolean inTurn) {
+        public void accepted(ChildKey key, long batch, boolean inTurn) {
         }
 
         @Override
@@ -257,7 +257,7 @@ public final class StandaloneChildRunner {
         }
 
         @Override
-        public void answered(ChildKey key, long number, CallResult outcome) {
+        public void completed(ChildKey key, long number, CallResult outcome) {
             this.call.complete(outcome);
         }
 
@@ -318,7 +318,7 @@ public final class StandaloneChildRunner {
          */
         @Override
         public boolean signals(Role role) {
-            StandaloneChildRunner.this.followed.complete(null);
+            StandaloneChildRunner.this.roleChanged.complete(null);
             return true;
         }
 

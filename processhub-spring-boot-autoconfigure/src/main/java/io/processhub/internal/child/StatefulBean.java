@@ -15,7 +15,7 @@ import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.HandoverType;
-import io.processhub.internal.state.StateBytes;
+import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ final class StatefulBean {
 
     private final HandoverType type;
 
-    private final StateBytes bytes;
+    private final StateCodec bytes;
 
     private final Duration limit;
 
@@ -43,7 +43,7 @@ final class StatefulBean {
      * @param limit the timeout for each callback
      */
     @SuppressWarnings("unchecked")
-    StatefulBean(ChildKey key, Handover<?> bean, ChildTypes.Instance built, StateBytes bytes, Duration limit) {
+    StatefulBean(ChildKey key, Handover<?> bean, ChildTypes.Instance built, StateCodec bytes, Duration limit) {
         this.key = key;
         this.bean = (Handover<Object>) bean;
         this.type = HandoverType.of(built.type());
@@ -82,8 +82,8 @@ final class StatefulBean {
                                 + " or the child is stopped and started again",
                         ex);
             }
-            log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}", this.key,
-                    ex.getMessage());
+            log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}",
+                    this.key, ex.getMessage());
             return null;
         }
     }
@@ -106,8 +106,8 @@ final class StatefulBean {
     }
 
     /** Return whether the bean overrides {@link Handover#readyToMove()}. */
-    boolean consents() {
-        return this.type.consents();
+    boolean checksReadiness() {
+        return this.type.checksReadiness();
     }
 
     /** Return whether the bean overrides {@link Handover#merge}. */
@@ -120,9 +120,9 @@ final class StatefulBean {
      * ready.
      * @return the reason why the child cannot move, or {@code null} if it can
      */
-    @Nullable String objection() throws InterruptedException {
+    @Nullable String notReadyReason() throws InterruptedException {
         try {
-            return inTime("readyToMove", this.bean::readyToMove) ? null : "it is not ready to move";
+            return callWithTimeout("readyToMove", this.bean::readyToMove) ? null : "it is not ready to move";
         }
         catch (ChildStateException ex) {
             return ex.getMessage();
@@ -134,7 +134,7 @@ final class StatefulBean {
      * @throws ChildStateException if the export fails or times out
      */
     byte[] export() throws InterruptedException {
-        return inTime("exportState", () -> write(this.bean.exportState()));
+        return callWithTimeout("exportState", () -> write(this.bean.exportState()));
     }
 
     /** Merge another state into the bean's state, and return the result. */
@@ -150,7 +150,7 @@ final class StatefulBean {
      * return.
      */
     @SuppressWarnings("ThreadPriorityCheck")
-    private <T> T inTime(String what, Supplier<T> call) throws InterruptedException {
+    private <T> T callWithTimeout(String what, Supplier<T> call) throws InterruptedException {
         CompletableFuture<T> answer = new CompletableFuture<>();
         ChildThread waiting = ChildThread.current();
         Thread thread = Threads.virtual(LogText.inLine(this.key) + "/" + what).start(() -> {

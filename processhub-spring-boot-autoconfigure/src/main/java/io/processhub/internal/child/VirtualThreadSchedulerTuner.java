@@ -26,31 +26,31 @@ public final class VirtualThreadSchedulerTuner {
 
     private static final Logger log = EscapingLogger.of(VirtualThreadSchedulerTuner.class);
 
-    public static final VirtualThreadSchedulerTuner OF_JVM = new VirtualThreadSchedulerTuner();
+    public static final VirtualThreadSchedulerTuner INSTANCE = new VirtualThreadSchedulerTuner();
 
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     /**
      * The number of consecutive checks with a spare carrier after which one is removed.
      */
-    private static final int CALM = 50;
+    private static final int IDLE_CHECKS_BEFORE_SHRINK = 50;
 
     /** The maximum number of carriers to add in one step. */
-    private static final int MOST_AT_ONCE = 4;
+    private static final int MAX_ADDED_PER_STEP = 4;
 
     /**
      * The maximum total number of added carriers. More would not help, whatever the
      * cause.
      */
-    private static final int MOST_LENT = 64;
+    private static final int MAX_ADDED_CARRIERS = 64;
 
     /** The maximum number of no-op threads that {@link #nudge()} starts per check. */
-    private static final int MOST_NUDGES = 1000;
+    private static final int MAX_NUDGES = 1000;
 
     /** Whether a thread of a child has started since the last check. */
-    private static volatile boolean moving;
+    private static volatile boolean progressed;
 
-    private final List<Runnable> looks = new CopyOnWriteArrayList<>();
+    private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
 
     /** The hubs that forbid changes to the scheduler, which all hubs share. */
     private final Set<Object> vetoes = ConcurrentHashMap.newKeySet();
@@ -62,9 +62,9 @@ public final class VirtualThreadSchedulerTuner {
 
     private @Nullable Thread thread;
 
-    private volatile int lent;
+    private volatile int addedCarriers;
 
-    private int calm;
+    private int idleChecks;
 
     private VirtualThreadSchedulerTuner() {
     }
@@ -74,15 +74,15 @@ public final class VirtualThreadSchedulerTuner {
      * necessary.
      */
     public synchronized void add(Runnable look) {
-        this.looks.add(look);
+        this.tasks.add(look);
         if (this.thread == null) {
             this.thread = Threads.platform("processhub-carriers").start(this::watch);
         }
     }
 
     /** Return whether carriers are starved or extra carriers are still in use. */
-    boolean areShort() {
-        return this.lent > 0 || this.starved;
+    boolean isShortOfCarriers() {
+        return this.addedCarriers > 0 || this.starved;
     }
 
     /** Add no carriers until the veto is withdrawn. */
@@ -95,23 +95,23 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     public synchronized void remove(Runnable look) {
-        this.looks.remove(look);
+        this.tasks.remove(look);
     }
 
     /**
      * Record that a virtual thread has started. A long scheduler queue is no reason to
      * add carriers as long as the queued threads make progress.
      */
-    static void goOn() {
-        moving = true;
+    static void recordProgress() {
+        progressed = true;
     }
 
     /**
      * Return whether the monitoring thread can exit, because no tasks remain and the
      * original parallelism has been restored.
      */
-    private synchronized boolean isOver() {
-        boolean over = this.looks.isEmpty() && this.lent == 0;
+    private synchronized boolean shouldExit() {
+        boolean over = this.tasks.isEmpty() && this.addedCarriers == 0;
         if (over) {
             this.thread = null;
         }
@@ -119,23 +119,23 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     private void watch() {
-        AtomicBoolean answered = ask();
+        AtomicBoolean answered = startProbe();
         boolean ranBefore = true;
-        while (!isOver()) {
+        while (!shouldExit()) {
             try {
                 Thread.sleep(INTERVAL);
                 boolean goOn = answered.get();
                 if (goOn) {
-                    answered = ask();
+                    answered = startProbe();
                 }
-                boolean ranNow = goOn || moving;
-                moving = false;
+                boolean ranNow = goOn || progressed;
+                progressed = false;
                 // Require two consecutive stalls, because a single one may be due to
                 // garbage collection or a busy machine. A carrier added for that would
                 // remain, and compete with the others, for as long as there is work.
                 adapt(ranNow || ranBefore);
                 ranBefore = ranNow;
-                this.looks.forEach(Runnable::run);
+                this.tasks.forEach(Runnable::run);
             }
             catch (InterruptedException ex) {
                 log.debug("Ignoring an unexpected interrupt of the carrier monitoring thread.", ex);
@@ -149,7 +149,7 @@ public final class VirtualThreadSchedulerTuner {
     /**
      * Start a virtual thread that sets the returned flag as soon as it gets a carrier.
      */
-    private static AtomicBoolean ask() {
+    private static AtomicBoolean startProbe() {
         AtomicBoolean answered = new AtomicBoolean();
         Threads.virtual("processhub-carrier-free").start(() -> answered.set(true));
         return answered;
@@ -157,20 +157,20 @@ public final class VirtualThreadSchedulerTuner {
 
     private void adapt(boolean goOn) {
         this.starved = !goOn;
-        if (!goOn && this.lent > 0) {
+        if (!goOn && this.addedCarriers > 0) {
             nudge();
         }
         int room = (goOn || !this.vetoes.isEmpty()) ? 0
-                : Math.min(MOST_LENT - this.lent, this.maxPoolSize - scheduler().getParallelism());
+                : Math.min(MAX_ADDED_CARRIERS - this.addedCarriers, this.maxPoolSize - scheduler().getParallelism());
         if (room > 0) {
-            change(Math.min(room, Math.min(this.lent + 1, MOST_AT_ONCE)));
-            this.calm = 0;
+            change(Math.min(room, Math.min(this.addedCarriers + 1, MAX_ADDED_PER_STEP)));
+            this.idleChecks = 0;
         }
-        else if (this.lent > 0 && goOn) {
-            this.calm = isOneIdle() ? this.calm + 1 : 0;
-            if (this.calm >= CALM) {
+        else if (this.addedCarriers > 0 && goOn) {
+            this.idleChecks = hasSpareCarrier() ? this.idleChecks + 1 : 0;
+            if (this.idleChecks >= IDLE_CHECKS_BEFORE_SHRINK) {
                 change(-1);
-                this.calm = 0;
+                this.idleChecks = 0;
             }
         }
     }
@@ -185,8 +185,8 @@ public final class VirtualThreadSchedulerTuner {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
         int carriers = scheduler.getPoolSize();
         if (carriers < scheduler.getParallelism() && scheduler.getMountedVirtualThreadCount() >= carriers) {
-            for (int i = 0; i < MOST_NUDGES && scheduler.getPoolSize() == carriers; i++) {
-                ask();
+            for (int i = 0; i < MAX_NUDGES && scheduler.getPoolSize() == carriers; i++) {
+                startProbe();
             }
         }
     }
@@ -196,12 +196,12 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     /** Return whether no virtual thread is currently mounted. */
-    static boolean areIdle() {
+    static boolean isSchedulerIdle() {
         return scheduler().getMountedVirtualThreadCount() == 0;
     }
 
     /** Return whether a carrier would still be free if one were removed. */
-    private static boolean isOneIdle() {
+    private static boolean hasSpareCarrier() {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
         return scheduler.getMountedVirtualThreadCount() <= scheduler.getParallelism() - 2;
     }
@@ -211,8 +211,9 @@ public final class VirtualThreadSchedulerTuner {
     private void change(int by) {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
         scheduler.setParallelism(scheduler.getParallelism() + by);
-        this.lent += by;
-        log.debug("Changed the virtual thread scheduler's parallelism to {} ({} above the original).", scheduler.getParallelism(), this.lent);
+        this.addedCarriers += by;
+        log.debug("Changed the virtual thread scheduler's parallelism to {} ({} above the original).",
+                scheduler.getParallelism(), this.addedCarriers);
     }
 
 }

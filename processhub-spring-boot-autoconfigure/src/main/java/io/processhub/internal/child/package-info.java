@@ -1,7 +1,7 @@
 /**
  * Runs children on this member: their threads, beans, state and incoming calls. Each
- * restart or migration of a child creates a new {@link Incarnation}. Start with {@link
- * ChildThreads}, which starts and stops incarnations on behalf of the coordinator.
+ * restart or migration of a child creates a new {@link Incarnation}. Start with
+ * {@link ChildThreads}, which starts and stops incarnations on behalf of the coordinator.
  *
  * <p>
  * <b>Lease expiry</b>

@@ -50,10 +50,8 @@ public final class DiscoveredMembers implements MemberDirectory {
         try {
             List<ServiceInstance> instances = this.client.getInstances(this.serviceId);
             this.known = instances.stream().flatMap((one) -> MemberMetadata.addressIn(one).stream()).toList();
-            warn((this.known.isEmpty() && !instances.isEmpty())
-                    ? "has instances, but none has the metadata entry " + MemberMetadata.PORT
-                    + ", so no members can be discovered"
-                    : "");
+            warn((this.known.isEmpty() && !instances.isEmpty()) ? "has instances, but none has the metadata entry "
+                    + MemberMetadata.PORT + ", so no members can be discovered" : "");
         }
         catch (RuntimeException ex) {
             log.debug("Failed to look up service '{}'", this.serviceId, ex);

@@ -69,7 +69,7 @@ final class MemberMetadata {
      */
     static Map<String, String> of(String address, Registration registration) {
         Map<String, String> metadata = of(address);
-        if (!isConsuls(registration.getClass())) {
+        if (!isConsulRegistration(registration.getClass())) {
             return metadata;
         }
         Map<String, String> consuls = new LinkedHashMap<>();
@@ -81,8 +81,8 @@ final class MemberMetadata {
      * Return whether the type is a Consul registration. Consul rejects metadata keys that
      * contain dots.
      */
-    private static boolean isConsuls(@Nullable Class<?> type) {
-        return type != null && (type.getName().startsWith(CONSUL) || isConsuls(type.getSuperclass()));
+    private static boolean isConsulRegistration(@Nullable Class<?> type) {
+        return type != null && (type.getName().startsWith(CONSUL) || isConsulRegistration(type.getSuperclass()));
     }
 
     private static String withoutDots(String key) {

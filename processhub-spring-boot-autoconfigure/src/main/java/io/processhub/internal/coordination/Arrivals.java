@@ -35,7 +35,7 @@ final class Arrivals {
 
     private final Map<ChildKey, Arrival> arrivals = new HashMap<>();
 
-    private final Map<String, Answer> answers = new LinkedHashMap<>();
+    private final Map<String, PrepareResponse> responses = new LinkedHashMap<>();
 
     private final Map<String, List<ChildKey>> arrived = new LinkedHashMap<>();
 
@@ -65,7 +65,7 @@ final class Arrivals {
 
     }
 
-    private record Answer(List<ChildKey> ready, Map<ChildKey, String> failures) {
+    private record PrepareResponse(List<ChildKey> ready, Map<ChildKey, String> failures) {
     }
 
     void receive(Message.PrepareChildren prepare) {
@@ -78,16 +78,16 @@ final class Arrivals {
      * request would delay the children until the sender's next attempt.
      */
     private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
-        if (this.quorums.isMissing() && this.member.directory().self().isUp()
+        if (this.quorums.isMissing() && this.member.membership().self().isUp()
                 && this.member.now().isBefore(patientUntil)) {
             this.member.later(this.times.interval(), () -> receive(prepare, patientUntil));
             return;
         }
         Instant deadline = this.member.now().plus(this.strategies.migrationTimeout().multipliedBy(2));
         for (ChildSpec spec : prepare.specs()) {
-            String refusal = refusal(spec.key());
+            String refusal = rejectionReason(spec.key());
             if (refusal != null) {
-                answer(prepare.replyTo()).failures().put(spec.key(), refusal);
+                responseTo(prepare.replyTo()).failures().put(spec.key(), refusal);
                 continue;
             }
             Arrival arrival = new Arrival(prepare.replyTo(), deadline);
@@ -97,14 +97,14 @@ final class Arrivals {
             }
             else if (known.built) {
                 arrival.built = true;
-                answer(prepare.replyTo()).ready().add(spec.key());
+                responseTo(prepare.replyTo()).ready().add(spec.key());
             }
         }
         this.member.timers().at(deadline, this::expire);
     }
 
-    private @Nullable String refusal(ChildKey key) {
-        if (!this.member.directory().self().isUp()) {
+    private @Nullable String rejectionReason(ChildKey key) {
+        if (!this.member.membership().self().isUp()) {
             return "the member is not accepting children";
         }
         if (this.quorums.isMissing()) {
@@ -113,8 +113,9 @@ final class Arrivals {
         return this.children.has(key) ? "an earlier instance is still on that member" : null;
     }
 
-    private Answer answer(String node) {
-        return this.answers.computeIfAbsent(node, (to) -> new Answer(new ArrayList<>(), new LinkedHashMap<>()));
+    private PrepareResponse responseTo(String node) {
+        return this.responses.computeIfAbsent(node,
+                (to) -> new PrepareResponse(new ArrayList<>(), new LinkedHashMap<>()));
     }
 
     void prepared(CoordinatorInput.ChildPrepared prepared) {
@@ -125,11 +126,11 @@ final class Arrivals {
         }
         else if (failure != null) {
             this.arrivals.remove(prepared.key());
-            answer(arrival.from).failures().put(prepared.key(), failure);
+            responseTo(arrival.from).failures().put(prepared.key(), failure);
         }
         else {
             arrival.built = true;
-            answer(arrival.from).ready().add(prepared.key());
+            responseTo(arrival.from).ready().add(prepared.key());
         }
     }
 
@@ -154,7 +155,7 @@ final class Arrivals {
             arrived(arrival.from, key);
         }
         else if (given) {
-            this.member.directory().others().forEach((member) -> arrived(member.node(), key));
+            this.member.membership().others().forEach((member) -> arrived(member.node(), key));
         }
     }
 
@@ -174,10 +175,10 @@ final class Arrivals {
 
     /** Send the responses and notifications collected in this round. */
     void flush() {
-        this.answers.forEach((node, answer) -> this.member.send(node,
+        this.responses.forEach((node, answer) -> this.member.send(node,
                 new Message.ChildrenPrepared(this.member.self(), answer.ready(), answer.failures())));
         this.arrived.forEach((node, keys) -> this.member.send(node, new Message.Arrived(this.member.self(), keys)));
-        this.answers.clear();
+        this.responses.clear();
         this.arrived.clear();
     }
 

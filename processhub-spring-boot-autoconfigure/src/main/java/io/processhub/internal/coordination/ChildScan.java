@@ -44,9 +44,9 @@ final class ChildScan {
     }
 
     /** Schedule reconciliation and re-evaluate the placement of all local children. */
-    void lookAtAll() {
-        this.children.doubtAllPlaces();
-        lookForMissed();
+    void scanAll() {
+        this.children.invalidateAllPlacements();
+        queueChildren();
     }
 
     /**
@@ -54,11 +54,11 @@ final class ChildScan {
      * re-evaluated under a load-based strategy, because load changes constantly and must
      * not cause migrations by itself.
      */
-    void lookNowAndThen() {
-        if (!this.strategies.heedsLoad()) {
-            this.children.doubtAllPlaces();
+    void scanPeriodically() {
+        if (!this.strategies.usesLoad()) {
+            this.children.invalidateAllPlacements();
         }
-        lookForMissed();
+        queueChildren();
     }
 
     /**
@@ -66,21 +66,21 @@ final class ChildScan {
      * front of the queue, because they may not be running anywhere, whereas the others at
      * most need to move.
      */
-    private void lookForMissed() {
+    private void queueChildren() {
         List<ChildKey> orphaned = new ArrayList<>();
         List<ChildKey> foreign = new ArrayList<>();
         this.view.forEach((row) -> {
             if (isOrphaned(row)) {
                 orphaned.add(row.key());
             }
-            else if (!this.children.has(row.key()) && needsLook(row)) {
+            else if (!this.children.has(row.key()) && needsReconciliation(row)) {
                 foreign.add(row.key());
             }
         });
         // Sort for a deterministic order.
         foreign.sort(null);
         orphaned.sort(null);
-        this.children.lookAtAll();
+        this.children.queueAll();
         this.member.work().soon(foreign);
         // A grant left over from an abandoned takeover blocks the claim's holder until
         // this member releases it, and the child's record does not reveal the problem.
@@ -105,7 +105,7 @@ final class ChildScan {
     private boolean isOrphaned(ChildRecord row) {
         if (!row.isRemoved()) {
             for (Claim claim : row.claims()) {
-                if (!this.member.directory().isHere(claim.member())) {
+                if (!this.member.membership().isPresent(claim.member())) {
                     return true;
                 }
             }
@@ -113,7 +113,7 @@ final class ChildScan {
         return false;
     }
 
-    private boolean needsLook(ChildRecord row) {
+    private boolean needsReconciliation(ChildRecord row) {
         if (row.isRemoved()) {
             return !row.claims().isEmpty();
         }

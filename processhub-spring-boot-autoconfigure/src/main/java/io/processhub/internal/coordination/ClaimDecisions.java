@@ -38,7 +38,7 @@ final class ClaimDecisions {
     private final Duration retryDelay;
 
     /** How long the owners have to take a departed member's claim before it is freed. */
-    private final Duration patience;
+    private final Duration freeClaimDelay;
 
     private final Claims claims;
 
@@ -54,11 +54,11 @@ final class ClaimDecisions {
     private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
 
     /** Children that lack replicas and are already scheduled for another check. */
-    private final Set<ChildKey> wanting = new HashSet<>();
+    private final Set<ChildKey> underReplicated = new HashSet<>();
 
     ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
             Claims claims, Promotions promotions, Migration migration, MoveRequests moveRequests,
-            RestoredChildren restored, Duration retryDelay, Duration patience) {
+            RestoredChildren restored, Duration retryDelay, Duration freeClaimDelay) {
         this.member = member;
         this.children = children;
         this.calls = calls;
@@ -70,7 +70,7 @@ final class ClaimDecisions {
         this.moveRequests = moveRequests;
         this.restored = restored;
         this.retryDelay = retryDelay;
-        this.patience = patience;
+        this.freeClaimDelay = freeClaimDelay;
     }
 
     /** Queue a record for a decision at the end of this round. */
@@ -83,10 +83,10 @@ final class ClaimDecisions {
      * available. If the child has been removed, the oldest member releases the claims of
      * departed members instead.
      */
-    void addForeign(ChildRecord row) {
-        this.calls.forgetTaken(row.key());
-        List<Claim> gone = this.claims.gone(row);
-        if (row.isRemoved() && !gone.isEmpty() && this.member.isEldest()) {
+    void addNotHeld(ChildRecord row) {
+        this.calls.clearTaken(row.key());
+        List<Claim> gone = this.claims.departedClaims(row);
+        if (row.isRemoved() && !gone.isEmpty() && this.member.isOldest()) {
             this.claims.release(row, gone.getFirst());
         }
         else if (!row.isRemoved() && !this.member.isDraining()
@@ -112,12 +112,12 @@ final class ClaimDecisions {
             return;
         }
         rows.forEach((key, row) -> decide(row, this.moveRequests.redirected(row, owners.getOrDefault(key, List.of()))));
-        lookAgainAtWanting(rows.values(), owners);
+        recheckUnderReplicated(rows.values(), owners);
     }
 
     private void decide(ChildRecord row, List<Member> owners) {
         Claim claim = row.claimOf(this.member.self());
-        int place = placeIn(owners, this.member.self());
+        int place = ownerIndex(owners, this.member.self());
         if (claim != null) {
             decideHeld(row, claim, owners, place);
         }
@@ -132,21 +132,22 @@ final class ClaimDecisions {
             return;
         }
         if (child != null && place >= 0) {
-            if (!this.promotions.recast(row, claim, owners)) {
+            if (!this.promotions.correctRole(row, claim, owners)) {
                 stay(row, claim, child);
             }
             free(row);
         }
-        else if (child != null && child.phase().hasThread() && !this.migration.isGivenAway(row, owners)) {
-            this.migration.want(row, claim, owners);
+        else if (child != null && child.phase().hasThread()
+                && !this.migration.shouldTransferWhileRunning(row, owners)) {
+            this.migration.requestMove(row, claim, owners);
         }
         else {
-            this.claims.hand(row, claim, owners);
+            this.claims.transferToOwner(row, claim, owners);
         }
     }
 
     /** Return the member's index among the owners, or -1 if it is not an owner. */
-    static int placeIn(List<Member> owners, MemberId member) {
+    static int ownerIndex(List<Member> owners, MemberId member) {
         for (int i = 0; i < owners.size(); i++) {
             if (owners.get(i).id().equals(member)) {
                 return i;
@@ -161,7 +162,7 @@ final class ClaimDecisions {
      * oldest member frees claims that remain after a delay.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
-        boolean room = row.claims().size() - this.claims.gone(row).size() < this.strategies.copies();
+        boolean room = row.claims().size() - this.claims.departedClaims(row).size() < this.strategies.copies();
         Role role = (place >= 0 && room) ? this.roles.toTake(row, owners, place) : null;
         if (role != null) {
             if (this.restored.admits(row)) {
@@ -174,18 +175,18 @@ final class ClaimDecisions {
     }
 
     private void free(ChildRecord row) {
-        if (this.roles.hasGone(row) && this.member.isEldest() && !this.calls.isBusy(row.key())) {
-            Instant due = this.member.now().minus(this.patience);
-            this.claims.gone(row)
+        if (this.roles.hasDepartedHolder(row) && this.member.isOldest() && !this.calls.isBusy(row.key())) {
+            Instant due = this.member.now().minus(this.freeClaimDelay);
+            this.claims.departedClaims(row)
                 .stream()
-                .filter((claim) -> !this.member.directory().departure(claim.member()).isAfter(due))
+                .filter((claim) -> !this.member.membership().departure(claim.member()).isAfter(due))
                 .findFirst()
                 .ifPresent((claim) -> this.claims.free(row, claim));
         }
     }
 
     private void stay(ChildRecord row, Claim claim, LocalChild child) {
-        this.children.confirmPlace(child.key());
+        this.children.confirmPlacement(child.key());
         this.migration.end(child.key());
         boolean isDoubtful = child.isOffered() && child.phase() == ChildPhase.RUNNING;
         if (isDoubtful || child.phase() == ChildPhase.STOPPED
@@ -193,7 +194,7 @@ final class ClaimDecisions {
             this.claims.renew(row, claim, child.supersededBy());
         }
         else if (child.phase() == ChildPhase.STOPPED && this.roles.permit(child.key(), claim)) {
-            child.again(this.member.now());
+            child.nextIncarnation(this.member.now());
             this.member.work().soon(child.key());
             this.children.start(child);
         }
@@ -204,16 +205,16 @@ final class ClaimDecisions {
      * owner may not have received the record yet, or members with different views may
      * disagree about the owners, so that each leaves the child to another.
      */
-    private void lookAgainAtWanting(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
+    private void recheckUnderReplicated(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
         List<ChildKey> found = rows.stream()
             .filter((row) -> row.claimOf(this.member.self()) == null)
             .filter((row) -> this.roles.live(row).size() < owners.getOrDefault(row.key(), List.of()).size())
             .map(ChildRecord::key)
-            .filter((key) -> !this.restored.isWaiting(key) && this.wanting.add(key))
+            .filter((key) -> !this.restored.isWaiting(key) && this.underReplicated.add(key))
             .toList();
         if (!found.isEmpty()) {
             this.member.later(this.retryDelay, () -> {
-                found.forEach(this.wanting::remove);
+                found.forEach(this.underReplicated::remove);
                 this.member.work().soon(found);
             });
         }

@@ -9,9 +9,9 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.protocol.StoredRow;
 import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +44,9 @@ final class Claims {
     }
 
     /** Return the claims whose holders have left or died. */
-    List<Claim> gone(ChildRecord row) {
-        return this.roles.hasGone(row)
-                ? row.claims().stream().filter((claim) -> this.member.isGone(claim.member())).toList() : List.of();
+    List<Claim> departedClaims(ChildRecord row) {
+        return this.roles.hasDepartedHolder(row)
+                ? row.claims().stream().filter((claim) -> this.member.isDown(claim.member())).toList() : List.of();
     }
 
     /** Request a claim for this member, replacing the claims of departed members. */
@@ -54,15 +54,15 @@ final class Claims {
         if (this.quarantine.blocksReplicas(row)) {
             return;
         }
-        long next = StoredRow.nextEpoch(row, this.member.freshEpoch());
+        long next = DurableRecords.nextEpoch(row, this.member.freshEpoch());
         long epoch = this.roles.epochFor(row.key(), role, row.epoch(), next);
         if (epoch == 0) {
             return;
         }
         Set<MemberId> gone = new HashSet<>();
-        gone(row).forEach((claim) -> gone.add(claim.member()));
+        departedClaims(row).forEach((claim) -> gone.add(claim.member()));
         this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.member.self(), role,
-                this.strategies.copies(), epoch, this.quarantine.verdict(row)));
+                this.strategies.copies(), epoch, this.quarantine.markForTakeover(row)));
         this.quarantine.recordTakeover(row);
     }
 
@@ -72,7 +72,7 @@ final class Claims {
      * takes the claim.
      */
     void free(ChildRecord row, Claim lost) {
-        if (this.quarantine.verdict(row) == null) {
+        if (this.quarantine.markForTakeover(row) == null) {
             this.quarantine.recordTakeover(row);
             release(row, lost);
         }
@@ -82,12 +82,12 @@ final class Claims {
      * Transfer a claim to the first owner that has none. If an owner has a standby, that
      * standby is promoted to the active role instead.
      */
-    void hand(ChildRecord row, Claim claim, List<Member> owners) {
-        if (this.promotions.passOn(row, claim, owners)) {
+    void transferToOwner(ChildRecord row, Claim claim, List<Member> owners) {
+        if (this.promotions.promoteSuccessor(row, claim, owners)) {
             return;
         }
         MemberId target = Roles.ownerWithoutClaim(row, owners);
-        long epoch = (target == null) ? 0 : this.roles.epochToHand(row, claim.role(), target);
+        long epoch = (target == null) ? 0 : this.roles.epochForTransfer(row, claim.role(), target);
         if (target == null || epoch > 0) {
             transfer(row, claim, target, epoch);
         }

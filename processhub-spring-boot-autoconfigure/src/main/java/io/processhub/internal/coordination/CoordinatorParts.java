@@ -9,7 +9,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.OwnerStrategies;
-import io.processhub.internal.quorum.ChildrenHere;
+import io.processhub.internal.quorum.GrantConsumer;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.quorum.QuorumStatus;
@@ -24,7 +24,7 @@ import io.processhub.internal.registry.Scoreboard;
  */
 final class CoordinatorParts {
 
-    final EffectiveSettings agreement;
+    final EffectiveSettings effectiveSettings;
 
     final Scoreboard scoreboard;
 
@@ -38,17 +38,17 @@ final class CoordinatorParts {
 
     final Restarts restarts;
 
-    final LateStarts late;
+    final LateStarts lateStarts;
 
     final StartRequests starts;
 
-    final StartRequestHandler orders;
+    final StartRequestHandler startHandler;
 
     final StopRequests stops;
 
     final MoveRequests moveRequests;
 
-    final MapAnswers answers;
+    final MapResponseHandler mapResponses;
 
     final Migration migration;
 
@@ -69,7 +69,7 @@ final class CoordinatorParts {
      * includes the time in which that member's lease may still be valid, because the
      * voters grant the child to no other member until then.
      */
-    final Duration patience;
+    final Duration freeClaimDelay;
 
     private final LocalMember member;
 
@@ -80,17 +80,18 @@ final class CoordinatorParts {
         Duration retryDelay = settings.retryDelay();
         LeaseTimes times = settings.lease().times();
         this.member = member;
-        this.agreement = new EffectiveSettings(member, settings.shared(),
+        this.effectiveSettings = new EffectiveSettings(member, settings.shared(),
                 new OwnerStrategies(settings.distribution(), settings.redundancy()));
         this.scoreboard = new Scoreboard(member);
-        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.agreement::strategies,
+        StrategyCalls strategies = new StrategyCalls(member, view, this.scoreboard, this.effectiveSettings::strategies,
                 settings.migration(), retryDelay);
         this.quorum = new QuorumProtocol(member, times, settings.partitionTolerance(), this::highestEpoch,
                 new GrantedChildren());
-        this.patience = this.quorum.voting().isRequired() ? retryDelay.plus(settings.lease().patience()) : retryDelay;
+        this.freeClaimDelay = this.quorum.voting().isRequired() ? retryDelay.plus(settings.lease().patience())
+                : retryDelay;
         this.registry = new Registry(member, this.quorum, view, wanted, settings.synchronization(), retryDelay,
                 settings.tombstoneRetention());
-        QuorumStatus quorums = this.quorum.quorums();
+        QuorumStatus quorums = this.quorum.status();
         MapCalls calls = this.registry.calls();
 
         this.children = new LocalChildren(member, this.registry::runsAgain);
@@ -106,24 +107,25 @@ final class CoordinatorParts {
                 this.quarantine, settings.restart(), retryDelay);
         this.migration = new Migration(member, this.children, view, strategies, this.roles);
 
-        this.late = new LateStarts(member, view, calls, settings.tombstoneRetention());
-        this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.late);
-        this.orders = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles, times);
+        this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
+        this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
+        this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
+                times);
         this.stops = new StopRequests(member, view, calls, this.quorum);
-        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.agreement);
-        this.answers = new MapAnswers(member, calls, this.registry.updateRequests(), this.orders, this.stops,
-                retryDelay);
+        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
+        this.mapResponses = new MapResponseHandler(member, calls, this.registry.updateRequests(), this.startHandler,
+                this.stops, retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
-                this.roles, this.agreement, claims, this.moveRequests::isGuest);
-        RestoredChildren restored = new RestoredChildren(member, view, new TakeoverPace(settings.recovery()));
+                this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned);
+        RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
-                promotions, this.migration, this.moveRequests, restored, retryDelay, this.patience);
+                promotions, this.migration, this.moveRequests, restored, retryDelay, this.freeClaimDelay);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
-                this.late, this.starts, this.orders, this.stops, this.moveRequests, this.migration, claims, promotions,
-                unfit, decisions, this.quarantine);
+                this.lateStarts, this.starts, this.startHandler, this.stops, this.moveRequests, this.migration, claims,
+                promotions, unfit, decisions, this.quarantine);
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles);
@@ -138,7 +140,7 @@ final class CoordinatorParts {
     }
 
     /** Gives the quorum protocol access to components that are created after it. */
-    private final class GrantedChildren implements ChildrenHere {
+    private final class GrantedChildren implements GrantConsumer {
 
         @Override
         public boolean needs(ChildKey key) {

@@ -81,7 +81,7 @@ final class CrashHistory {
      * it was paused or disconnected and did not crash.
      */
     private boolean hasReturned(Entry entry) {
-        return this.member.directory().isHere(entry.lost());
+        return this.member.membership().isPresent(entry.lost());
     }
 
     /** Return the crash count of the latest takeover, or 0 if there was none recently. */
@@ -110,7 +110,7 @@ final class CrashHistory {
     private Duration survived(ChildKey key, Claim lost) {
         Entry last = this.entries.get(key);
         return (last == null) ? Duration.ZERO
-                : Duration.between(last.at(), this.member.directory().departure(lost.member()));
+                : Duration.between(last.at(), this.member.membership().departure(lost.member()));
     }
 
     /** Record a takeover. A count of 0 records that the child has passed its trial. */
@@ -161,7 +161,7 @@ final class CrashHistory {
     /** Broadcast the takeovers recorded in this round. */
     void flush() {
         if (!this.unsent.isEmpty()) {
-            this.member.directory().others().forEach((other) -> send(other, this.unsent));
+            this.member.membership().others().forEach((other) -> send(other, this.unsent));
             this.unsent.clear();
         }
     }
@@ -171,9 +171,9 @@ final class CrashHistory {
      * replaces one that has crashed.
      */
     void membersChanged() {
-        this.informed.removeIf((id) -> !this.member.directory().isHere(id));
-        for (Member other : this.member.directory().others()) {
-            if (this.informed.add(other.id()) && this.member.isEldest()) {
+        this.informed.removeIf((id) -> !this.member.membership().isPresent(id));
+        for (Member other : this.member.membership().others()) {
+            if (this.informed.add(other.id()) && this.member.isOldest()) {
                 List<Takeover> all = new ArrayList<>();
                 this.entries.forEach((key,
                         entry) -> all.add(new Takeover(key, entry.startId(), entry.epoch(), entry.crashes(),

@@ -35,7 +35,7 @@ final class FailedChildRelocator {
      * The number of restart windows ({@code restart.within}) within which a returning
      * child is assumed to have failed on the other member too.
      */
-    private static final int PATIENCE = 5;
+    private static final int RETURN_WINDOWS = 5;
 
     private final LocalMember member;
 
@@ -47,88 +47,89 @@ final class FailedChildRelocator {
 
     private final Roles roles;
 
-    private final EffectiveSettings agreement;
+    private final EffectiveSettings effectiveSettings;
 
     private final Claims claims;
 
-    private final Predicate<ChildKey> guest;
+    private final Predicate<ChildKey> isPinned;
 
     /** The children to relocate in this round, batched into two strategy calls. */
-    private final Map<ChildKey, ChildRecord> unfit = new LinkedHashMap<>();
+    private final Map<ChildKey, ChildRecord> toRelocate = new LinkedHashMap<>();
 
     /** The children whose active role this member has passed to a standby. */
-    private final Map<ChildKey, Turn> passedOn = new HashMap<>();
+    private final Map<ChildKey, Relocation> passedOn = new HashMap<>();
 
     /**
      * A relocation away from this member.
      *
      * @param epoch the epoch of the claim that this member gave up
      */
-    private record Turn(long epoch, Instant at) {
+    private record Relocation(long epoch, Instant at) {
     }
 
     /**
      * Create an instance.
-     * @param guest tests whether another member has moved a child here and pinned it
+     * @param isPinned tests whether another member has moved a child here and pinned it
      */
     FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
-            Roles roles, EffectiveSettings agreement, Claims claims, Predicate<ChildKey> guest) {
+            Roles roles, EffectiveSettings effectiveSettings, Claims claims, Predicate<ChildKey> isPinned) {
         this.member = member;
         this.children = children;
         this.registry = registry;
         this.strategies = strategies;
         this.roles = roles;
-        this.agreement = agreement;
+        this.effectiveSettings = effectiveSettings;
         this.claims = claims;
-        this.guest = guest;
+        this.isPinned = isPinned;
     }
 
     /** Queue a local child for relocation at the end of this round. */
     void add(ChildRecord row) {
-        this.unfit.put(row.key(), row);
+        this.toRelocate.put(row.key(), row);
     }
 
     void round() {
-        if (this.unfit.isEmpty()) {
+        if (this.toRelocate.isEmpty()) {
             return;
         }
-        List<ChildRecord> rows = List.copyOf(this.unfit.values());
-        this.unfit.clear();
+        List<ChildRecord> rows = List.copyOf(this.toRelocate.values());
+        this.toRelocate.clear();
         List<ChildSpec> specs = rows.stream().map(ChildRecord::spec).toList();
         Map<ChildKey, List<Member>> owners = this.strategies.owners(specs);
         Map<ChildKey, List<Member>> others = this.strategies.ownersBesideThis(specs);
         for (ChildRecord row : rows) {
-            boolean belongsHere = owners != null && isDue(row.key(), owners.getOrDefault(row.key(), List.of()));
-            handOn(row, (belongsHere && others != null) ? others.getOrDefault(row.key(), List.of()) : List.of());
+            boolean belongsHere = owners != null
+                    && belongsOnThisMember(row.key(), owners.getOrDefault(row.key(), List.of()));
+            relocate(row, (belongsHere && others != null) ? others.getOrDefault(row.key(), List.of()) : List.of());
         }
     }
 
-    private boolean isDue(ChildKey key, List<Member> owners) {
+    private boolean belongsOnThisMember(ChildKey key, List<Member> owners) {
         MemberId self = this.member.self();
-        boolean stays = this.agreement.areMovesPaused() && !this.guest.test(key);
-        return stays || !this.member.directory().self().isUp()
+        boolean stays = this.effectiveSettings.areMovesPaused() && !this.isPinned.test(key);
+        return stays || !this.member.membership().self().isUp()
                 || owners.stream().anyMatch((owner) -> owner.id().equals(self));
     }
 
-    private void handOn(ChildRecord row, List<Member> others) {
+    private void relocate(ChildRecord row, List<Member> others) {
         LocalChild child = this.children.get(row.key());
         Claim claim = row.claimOf(this.member.self());
         if (child == null || claim == null) {
             return;
         }
         Member next = others.stream().filter((member) -> row.claimOf(member.id()) == null).findFirst().orElse(null);
-        boolean standby = this.roles.heir(row, claim, others) != null;
-        if (standby ? isBack(child, claim) : next == null) {
+        boolean standby = this.roles.standbyToPromote(row, claim, others) != null;
+        if (standby ? hasReturned(child, claim) : next == null) {
             remain(child);
             return;
         }
-        this.claims.hand(row, claim, others);
+        this.claims.transferToOwner(row, claim, others);
         if (this.registry.calls().isBusy(row.key())) {
             if (standby) {
-                this.passedOn.keySet().removeIf((key) -> this.registry.view().row(key) == null);
-                this.passedOn.put(row.key(), new Turn(claim.epoch(), this.member.now()));
+                this.passedOn.keySet().removeIf((key) -> this.registry.view().get(key) == null);
+                this.passedOn.put(row.key(), new Relocation(claim.epoch(), this.member.now()));
             }
-            this.member.note("Child " + row.key() + " cannot run on this member and is being relocated. Last error: "
+            this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. Last error: "
                     + child.current().error());
             if (next != null) {
                 this.member.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
@@ -140,20 +141,20 @@ final class FailedChildRelocator {
      * Return whether the child was recently relocated from this member and has returned,
      * which means that it failed on the other member too.
      */
-    private boolean isBack(LocalChild child, Claim claim) {
-        Turn last = this.passedOn.get(child.key());
+    private boolean hasReturned(LocalChild child, Claim claim) {
+        Relocation last = this.passedOn.get(child.key());
         return last != null && last.epoch() != claim.epoch()
                 && Duration.between(last.at(), this.member.now())
-                    .dividedBy(PATIENCE)
+                    .dividedBy(RETURN_WINDOWS)
                     .compareTo(child.policy().within()) < 0;
     }
 
     private void remain(LocalChild child) {
-        child.remain();
+        child.cancelRelocation();
         this.member.work().soon(child.key());
         String error = child.current().error();
         if (child.phase() == ChildPhase.PARKED && error != null) {
-            this.member.tell(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
+            this.member.publishEvent(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
         }
     }
 

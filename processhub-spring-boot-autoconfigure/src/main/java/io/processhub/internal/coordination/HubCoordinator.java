@@ -38,7 +38,7 @@ public final class HubCoordinator {
 
     private final CoordinatorParts parts;
 
-    private final MembershipHandshake introductions;
+    private final MembershipHandshake handshake;
 
     private boolean begun;
 
@@ -64,7 +64,7 @@ public final class HubCoordinator {
         this.settings = settings;
         this.member = new LocalMember(self, firstSequence);
         this.parts = new CoordinatorParts(settings, this.member, view, wanted);
-        this.introductions = new MembershipHandshake(this.member, this.parts.quorum.voting(), this.parts.registry,
+        this.handshake = new MembershipHandshake(this.member, this.parts.quorum.voting(), this.parts.registry,
                 settings.helloInterval(), settings.retryDelay(), this::membersChanged);
     }
 
@@ -78,23 +78,24 @@ public final class HubCoordinator {
      * that the resulting work is batched.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
-        this.member.itIs(now);
+        this.member.setNow(now);
         if (!this.begun && signals.stream().anyMatch(CoordinatorInput.NodesChanged.class::isInstance)) {
             begin();
         }
         if (!this.ended) {
-            this.member.timers().runDue(now, (action) -> this.member.survive("Failed to run a timer", action));
+            this.member.timers().runDue(now, (action) -> this.member.runGuarded("Failed to run a timer", action));
         }
-        signals.forEach((signal) -> this.member.survive("Failed to handle signal " + signal.getClass().getSimpleName(),
-                () -> hear(signal)));
+        signals.forEach((signal) -> this.member
+            .runGuarded("Failed to handle signal " + signal.getClass().getSimpleName(), () -> dispatch(signal)));
         // Decide nothing before the node list is known: this member may not be alone.
         if (this.begun && !this.ended) {
-            this.member.survive("Failed to process membership changes", this.introductions::tellChanges);
-            this.member.survive("Failed to request the initial registry copy", this.parts.registry.firstSync()::look);
-            this.member.survive("Failed to evaluate the quorum", this::lookAtQuorum);
-            this.member.survive("Failed to reconcile children", this::settle);
+            this.member.runGuarded("Failed to process membership changes", this.handshake::publishChanges);
+            this.member.runGuarded("Failed to request the initial registry copy",
+                    this.parts.registry.firstSync()::requestIfDue);
+            this.member.runGuarded("Failed to evaluate the quorum", this::evaluateQuorum);
+            this.member.runGuarded("Failed to reconcile children", this::reconcile);
         }
-        return this.member.outbox().take(this.parts.registry.publisher()::publish);
+        return this.member.outbox().take(this.parts.registry.broadcaster()::publish);
     }
 
     /** Return the latest time at which the next {@link CoordinatorInput.Tick} is due. */
@@ -107,8 +108,8 @@ public final class HubCoordinator {
      * Return whether it is known which member, if any, runs on each node. May be called
      * from any thread.
      */
-    public boolean isAcquainted() {
-        return this.member.directory().isAcquainted();
+    public boolean knowsAllNodes() {
+        return this.member.membership().knowsAllNodes();
     }
 
     /**
@@ -124,13 +125,13 @@ public final class HubCoordinator {
     }
 
     /** Return the settings that apply while the members are configured differently. */
-    public EffectiveSettings agreement() {
-        return this.parts.agreement;
+    public EffectiveSettings effectiveSettings() {
+        return this.parts.effectiveSettings;
     }
 
     /** Return the visible members, oldest first. May be called from any thread. */
     public List<Member> members() {
-        return this.member.directory().members();
+        return this.member.membership().members();
     }
 
     /**
@@ -138,7 +139,7 @@ public final class HubCoordinator {
      * May be called from any thread.
      */
     public Quorum quorum() {
-        return this.parts.quorum.quorums().published();
+        return this.parts.quorum.status().published();
     }
 
     /**
@@ -153,8 +154,8 @@ public final class HubCoordinator {
      * Return why the arbiter is unavailable, or {@code null} if it is available. May be
      * called from any thread.
      */
-    public @Nullable String arbiterTrouble() {
-        return this.parts.quorum.trouble();
+    public @Nullable String arbiterFailure() {
+        return this.parts.quorum.arbiterFailure();
     }
 
     /**
@@ -168,16 +169,16 @@ public final class HubCoordinator {
      * Return the final effects to execute once this member has terminated and no child is
      * running on it.
      */
-    public List<Effect> farewell() {
-        return this.parts.quorum.farewell();
+    public List<Effect> finalEffects() {
+        return this.parts.quorum.shutdownEffects();
     }
 
     /**
      * Return whether starts and stops are currently rejected. May be called from any
      * thread.
      */
-    public boolean isRefusing() {
-        return this.parts.quorum.quorums().isRefusing();
+    public boolean isRejectingRequests() {
+        return this.parts.quorum.status().isRejecting();
     }
 
     /**
@@ -195,27 +196,27 @@ public final class HubCoordinator {
 
     private void begin() {
         this.begun = true;
-        this.introductions.begin();
-        this.parts.registry.synchronizer().begin(this.parts.scan::lookNowAndThen);
+        this.handshake.begin();
+        this.parts.registry.synchronizer().begin(this.parts.scan::scanPeriodically);
         this.parts.restarts.begin();
         this.parts.stalled.begin();
         this.parts.quorum.begin();
     }
 
-    private void lookAtQuorum() {
-        if (this.parts.quorum.quorums().look()) {
+    private void evaluateQuorum() {
+        if (this.parts.quorum.status().update()) {
             this.parts.starts.quorumChanged();
-            if (this.parts.quorum.quorums().isMissing()) {
-                this.parts.orders.quorumLost();
+            if (this.parts.quorum.status().isMissing()) {
+                this.parts.startHandler.quorumLost();
             }
             this.member.work().soon(this.parts.stops.keys());
-            this.member.work().soon(this.parts.orders.keys());
-            this.member.work().soon(this.parts.late.keys());
-            this.parts.scan.lookAtAll();
+            this.member.work().soon(this.parts.startHandler.keys());
+            this.member.work().soon(this.parts.lateStarts.keys());
+            this.parts.scan.scanAll();
         }
     }
 
-    private void hear(CoordinatorInput signal) {
+    private void dispatch(CoordinatorInput signal) {
         if (this.ended) {
             if (signal instanceof CoordinatorInput.ChildExited exited) {
                 this.parts.children.remove(exited.key());
@@ -223,52 +224,51 @@ public final class HubCoordinator {
             return;
         }
         switch (signal) {
-            case CoordinatorInput.NodesChanged nodes -> this.introductions.nodesChanged(nodes);
+            case CoordinatorInput.NodesChanged nodes -> this.handshake.nodesChanged(nodes);
             case CoordinatorInput.Repartitioning parts -> this.parts.migration.repartitioning(parts.on());
-            case CoordinatorInput.Absent absent -> this.introductions.absent(absent);
+            case CoordinatorInput.Absent absent -> this.handshake.absent(absent);
             case CoordinatorInput.Received received -> receive(received.message());
             case CoordinatorInput.Start start -> this.parts.starts.begin(start);
-            case CoordinatorInput.GiveUp wish -> this.parts.late.giveUp(wish);
+            case CoordinatorInput.RollBackStart wish -> this.parts.lateStarts.cancel(wish);
             case CoordinatorInput.Stop stop -> this.parts.stops.begin(stop);
             case CoordinatorInput.Update update -> this.parts.registry.updateRequests().begin(update);
-            case CoordinatorInput.MapAnswered answered -> this.parts.answers.answered(answered);
-            case CoordinatorInput.MapFailed failed -> this.parts.answers.failed(failed);
-            case CoordinatorInput.MapRefused refused -> this.parts.answers.refused(refused);
+            case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);
+            case CoordinatorInput.MapFailed failed -> this.parts.mapResponses.failed(failed);
+            case CoordinatorInput.MapRejected refused -> this.parts.mapResponses.onRejected(refused);
             case CoordinatorInput.Scanned scanned -> this.parts.registry.synchronizer().scanned(scanned);
             case CoordinatorInput.ChildPrepared prepared -> this.parts.arrivals.prepared(prepared);
-            case CoordinatorInput.MoveRefused refused -> this.parts.migration.refused(refused);
+            case CoordinatorInput.MoveRejected refused -> this.parts.migration.onMoveRejected(refused);
             case CoordinatorInput.ClaimSuperseded superseded -> this.parts.restarts.superseded(superseded);
             case CoordinatorInput.ChildFenced fenced -> this.parts.restarts.fenced(fenced);
             case CoordinatorInput.ChildUp up -> {
                 this.parts.restarts.up(up);
-                this.parts.orders.up(up.key());
+                this.parts.startHandler.up(up.key());
                 this.parts.stalled.started(up.key());
             }
             case CoordinatorInput.ChildExited exited -> this.parts.restarts.exited(exited);
             case CoordinatorInput.ChildStuck stuck -> this.parts.restarts.stuck(stuck);
-            case CoordinatorInput.Ruled ruled -> this.parts.quorum.receive(ruled);
+            case CoordinatorInput.ArbiterResponse ruled -> this.parts.quorum.receive(ruled);
             case CoordinatorInput.Tick _ -> {
             }
             case CoordinatorInput.Lost _ -> lost();
             case CoordinatorInput.Load load -> this.parts.scoreboard.publish(load.load());
             case CoordinatorInput.Drain drain -> {
                 this.stays = drain.stays();
-                this.introductions.change((self) -> self.withStatus(Member.Status.DRAINING));
+                this.handshake.change((self) -> self.withStatus(Member.Status.DRAINING));
             }
-            case CoordinatorInput.Cordon cordon -> this.introductions.cordon(cordon.on());
-            case CoordinatorInput.Weight weight ->
-                this.introductions.change((self) -> self.withWeight(weight.weight()));
+            case CoordinatorInput.Cordon cordon -> this.handshake.cordon(cordon.on());
+            case CoordinatorInput.Weight weight -> this.handshake.change((self) -> self.withWeight(weight.weight()));
             case CoordinatorInput.PauseMoves pause -> {
-                this.parts.agreement.pauseMoves(pause.on());
-                this.parts.scan.lookAtAll();
-                this.introductions.greet();
+                this.parts.effectiveSettings.pauseMoves(pause.on());
+                this.parts.scan.scanAll();
+                this.handshake.broadcastHello();
             }
             case CoordinatorInput.Rebalance _ -> rebalanceEverywhere();
-            case CoordinatorInput.Refresh _ -> this.introductions.refresh();
+            case CoordinatorInput.Refresh _ -> this.handshake.refresh();
             case CoordinatorInput.Move move -> {
                 // Process earlier membership changes first, or they would cancel the
                 // move.
-                this.introductions.tellChanges();
+                this.handshake.publishChanges();
                 this.parts.moveRequests.begin(move);
             }
             case CoordinatorInput.Restart restart -> this.parts.restarts.restart(restart);
@@ -279,29 +279,29 @@ public final class HubCoordinator {
     private void receive(Message message) {
         switch (message) {
             case Message.Hello hello -> {
-                this.introductions.receive(hello);
-                this.parts.quorum.greet(hello.member().node());
-                if (this.parts.agreement.hear(hello.profile())) {
-                    this.parts.scan.lookAtAll();
+                this.handshake.receive(hello);
+                this.parts.quorum.sendVoterSet(hello.member().node());
+                if (this.parts.effectiveSettings.mergePause(hello.profile())) {
+                    this.parts.scan.scanAll();
                 }
             }
             case Message.Goodbye goodbye -> {
-                this.parts.quorum.gone(goodbye.member());
-                this.introductions.receive(goodbye);
+                this.parts.quorum.memberDown(goodbye.member());
+                this.handshake.receive(goodbye);
             }
-            case Message.StartChildren start -> this.parts.orders.receive(start);
-            case Message.StartAnswer answer -> this.parts.starts.receive(answer);
+            case Message.StartChildren start -> this.parts.startHandler.receive(start);
+            case Message.StartResponse answer -> this.parts.starts.receive(answer);
             case Message.MoveChild move -> {
-                this.introductions.tellChanges();
+                this.handshake.publishChanges();
                 this.parts.moveRequests.receive(move);
             }
             case Message.Rebalance _ -> rebalance();
-            case Message.Refresh _ -> this.member.tell(new ProcessHubEvent.RefreshWanted());
+            case Message.Refresh _ -> this.member.publishEvent(new ProcessHubEvent.RefreshWanted());
             case Message.PrepareChildren prepare -> this.parts.arrivals.receive(prepare);
             case Message.ChildrenPrepared prepared -> this.parts.migration.receive(prepared);
             case Message.Arrived arrived -> this.parts.migration.receive(arrived);
-            case Message.Rows rows -> this.parts.registry.receive(rows);
-            case Message.Rumours rumours -> this.parts.registry.receive(rumours);
+            case Message.Records rows -> this.parts.registry.receive(rows);
+            case Message.GossipRecords rumours -> this.parts.registry.receive(rumours);
             case Message.Digest digest -> this.parts.registry.synchronizer().receive(digest);
             case Message.SyncRequest request -> this.parts.registry.firstSync().receive(request);
             case Message.SyncEnd _ -> this.parts.registry.firstSync().end();
@@ -309,7 +309,7 @@ public final class HubCoordinator {
             case Message.Takeovers takeovers -> this.parts.crashes.receive(takeovers);
             case VotingMessage voting -> {
                 this.parts.quorum.receive(voting);
-                if (voting instanceof VotingMessage.LeaseAnswer) {
+                if (voting instanceof VotingMessage.LeaseResponse) {
                     this.parts.stops.leaseRenewed();
                 }
             }
@@ -320,7 +320,7 @@ public final class HubCoordinator {
     }
 
     private void rebalanceEverywhere() {
-        this.member.directory().others().forEach((other) -> this.member.send(other.node(), new Message.Rebalance()));
+        this.member.membership().others().forEach((other) -> this.member.send(other.node(), new Message.Rebalance()));
         rebalance();
     }
 
@@ -328,12 +328,12 @@ public final class HubCoordinator {
      * Move every local child to its owner, including children that were moved manually.
      */
     private void rebalance() {
-        this.parts.moveRequests.forget();
-        this.parts.scan.lookAtAll();
+        this.parts.moveRequests.reset();
+        this.parts.scan.scanAll();
     }
 
     private void membersChanged() {
-        this.parts.agreement.membersChanged();
+        this.parts.effectiveSettings.membersChanged();
         this.parts.quorum.membersChanged(this.settings.lease().trustConnectionRefused());
         this.parts.moveRequests.membersChanged();
         this.parts.starts.membersChanged();
@@ -341,10 +341,10 @@ public final class HubCoordinator {
         this.parts.rebalancing.membersChanged();
         this.parts.scoreboard.membersChanged();
         this.parts.quarantine.membersChanged();
-        this.parts.scan.lookAtAll();
-        this.member.later(this.settings.retryDelay(), this.parts.scan::lookAtAll);
+        this.parts.scan.scanAll();
+        this.member.later(this.settings.retryDelay(), this.parts.scan::scanAll);
         if (this.parts.quorum.voting().isRequired()) {
-            this.member.later(this.parts.patience, this.parts.scan::lookAtAll);
+            this.member.later(this.parts.freeClaimDelay, this.parts.scan::scanAll);
         }
     }
 
@@ -355,23 +355,23 @@ public final class HubCoordinator {
         this.member.outbox().add(new Effect.Drained());
     }
 
-    private void settle() {
+    private void reconcile() {
         if (this.parts.reconciler.round()) {
-            this.member.outbox().add(new Effect.GoOn());
+            this.member.outbox().add(new Effect.ContinueWork());
         }
         this.parts.arrivals.flush();
         this.parts.quorum.flush();
         if (isDrained()) {
             // A goodbye frees this member's claims, so it must wait for stuck children.
-            this.ended = !this.stays && this.parts.children.runNothing();
+            this.ended = !this.stays && this.parts.children.noneHasThread();
             if (this.ended) {
-                this.introductions.goodbye();
+                this.handshake.goodbye();
             }
             if (!this.drained) {
                 this.member.outbox().add(new Effect.Drained());
             }
             else {
-                this.member.note("The last stuck child has ended, and this member has left the hub.");
+                this.member.info("The last stuck child has ended, and this member has left the hub.");
             }
             this.drained = true;
         }
@@ -382,7 +382,7 @@ public final class HubCoordinator {
      * children have been handed over, and again when the last stuck child has ended.
      */
     private boolean isDrained() {
-        return this.member.isDraining() && (!this.drained || !this.stays && this.parts.children.runNothing())
+        return this.member.isDraining() && (!this.drained || !this.stays && this.parts.children.noneHasThread())
                 && this.parts.reconciler.hasHandedOver();
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class LateStarts {
 
     /** How long after the reported failure a start may still take effect. */
-    static final Duration OPEN = Duration.ofSeconds(10);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final LocalMember member;
 
@@ -41,7 +41,7 @@ final class LateStarts {
     /**
      * The deadline after which a start must no longer take effect, by child and request.
      */
-    private final Map<ChildKey, Map<Long, Instant>> open = new HashMap<>();
+    private final Map<ChildKey, Map<Long, Instant>> deadlines = new HashMap<>();
 
     LateStarts(LocalMember member, RegistryView view, MapCalls calls, Duration retention) {
         this.member = member;
@@ -52,28 +52,28 @@ final class LateStarts {
 
     /** Return the children whose start may still take effect. */
     Set<ChildKey> keys() {
-        return this.open.keySet();
+        return this.deadlines.keySet();
     }
 
     /** Track children whose start was reported as failed but may have begun. */
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
-            closeAt(this.member.now().plus(OPEN), call, List.copyOf(keys));
+            closeAt(this.member.now().plus(GRACE_PERIOD), call, List.copyOf(keys));
             // Track them for as long as the registry retains tombstones.
-            this.member.later(this.retention, () -> forget(call, keys));
+            this.member.later(this.retention, () -> untrack(call, keys));
         }
     }
 
     private void closeAt(Instant due, long call, List<ChildKey> keys) {
-        keys.forEach((key) -> this.open.computeIfAbsent(key, (k) -> new HashMap<>(1)).put(call, due));
+        keys.forEach((key) -> this.deadlines.computeIfAbsent(key, (k) -> new HashMap<>(1)).put(call, due));
         this.member.timers().at(due, () -> keys.forEach((key) -> close(key, call, due)));
     }
 
     /** Accept a child that has appeared by its deadline, and stop tracking it. */
     private void close(ChildKey key, long call, Instant due) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         if (row != null && isOf(row, call) && due.equals(dueOf(key, call))) {
-            forget(call, List.of(key));
+            untrack(call, List.of(key));
         }
     }
 
@@ -82,11 +82,11 @@ final class LateStarts {
     }
 
     private @Nullable Instant dueOf(ChildKey key, long call) {
-        return this.open.getOrDefault(key, Map.of()).get(call);
+        return this.deadlines.getOrDefault(key, Map.of()).get(call);
     }
 
-    private void forget(long call, Collection<ChildKey> keys) {
-        keys.forEach((key) -> this.open.computeIfPresent(key, (k, byCall) -> {
+    private void untrack(long call, Collection<ChildKey> keys) {
+        keys.forEach((key) -> this.deadlines.computeIfPresent(key, (k, byCall) -> {
             byCall.remove(call);
             return byCall.isEmpty() ? null : byCall;
         }));
@@ -96,8 +96,8 @@ final class LateStarts {
      * Cancel a request: stop its tracked children, whether they have already appeared or
      * appear later.
      */
-    void giveUp(CoordinatorInput.GiveUp wish) {
-        this.open.forEach((key, byCall) -> {
+    void cancel(CoordinatorInput.RollBackStart wish) {
+        this.deadlines.forEach((key, byCall) -> {
             if (byCall.replace(wish.request(), Instant.MIN) != null) {
                 this.member.work().soon(key);
             }
@@ -108,13 +108,13 @@ final class LateStarts {
      * Extend the deadlines of children that are being started again, because either start
      * satisfies the caller.
      */
-    void wanted(CoordinatorInput.Start start) {
-        if (this.open.isEmpty()) {
+    void extendDeadlines(CoordinatorInput.Start start) {
+        if (this.deadlines.isEmpty()) {
             return;
         }
-        Instant due = this.member.now().plus(start.timeout()).plus(OPEN);
+        Instant due = this.member.now().plus(start.timeout()).plus(GRACE_PERIOD);
         start.specs().forEach((spec) -> {
-            for (long call : List.copyOf(this.open.getOrDefault(spec.key(), Map.of()).keySet())) {
+            for (long call : List.copyOf(this.deadlines.getOrDefault(spec.key(), Map.of()).keySet())) {
                 closeAt(due, call, List.of(spec.key()));
             }
         });
@@ -124,7 +124,7 @@ final class LateStarts {
      * Withdraw a start that took effect after its deadline.
      * @return whether a registry command was issued
      */
-    boolean settle(ChildKey key, @Nullable ChildRecord row) {
+    boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         Instant due = (row == null || row.isRemoved()) ? null : dueOf(key, row.startId());
         if (row == null || due == null || this.member.now().isBefore(due)) {
             return false;

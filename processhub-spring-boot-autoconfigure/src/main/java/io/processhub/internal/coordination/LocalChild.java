@@ -58,15 +58,15 @@ final class LocalChild {
     private boolean freezing;
 
     /** Whether the current incarnation has rejected a request to freeze. */
-    private boolean unwilling;
+    private boolean freezeRejected;
 
     /** Whether the claim has changed since the child was asked to stop. */
-    private boolean behind;
+    private boolean claimChangePending;
 
     /** Whether another member transferred the child here and it is not up yet. */
     private boolean arriving;
 
-    private boolean unfit;
+    private boolean relocationPending;
 
     private long supersededBy;
 
@@ -120,8 +120,8 @@ final class LocalChild {
     }
 
     /** Return whether the child may be able to hand over its state. */
-    boolean isWilling() {
-        return !this.unwilling;
+    boolean mayFreeze() {
+        return !this.freezeRejected;
     }
 
     long epoch() {
@@ -156,17 +156,17 @@ final class LocalChild {
     /** Switch to another claim without restarting the child's thread. */
     void follow(Claim claim) {
         this.claim = claim;
-        this.behind = this.phase == ChildPhase.STOPPING;
+        this.claimChangePending = this.phase == ChildPhase.STOPPING;
     }
 
     /** Return whether the thread must be notified of a changed claim if it resumes. */
-    boolean isBehind() {
-        return this.behind;
+    boolean isClaimChangePending() {
+        return this.claimChangePending;
     }
 
     /** Return the effect that passes the current claim to the child's thread. */
     Effect.ChangeClaim changeClaim() {
-        this.behind = false;
+        this.claimChangePending = false;
         return new Effect.ChangeClaim(key(), this.startEpoch, this.incarnation, current());
     }
 
@@ -236,18 +236,18 @@ final class LocalChild {
      * Resume the child if it was only asked to freeze.
      * @return whether the child was resumed
      */
-    boolean goOn() {
+    boolean resume() {
         boolean goesOn = this.phase == ChildPhase.STOPPING && this.freezing;
         if (goesOn) {
             this.phase = ChildPhase.RUNNING;
             this.freezing = false;
-            this.unwilling = true;
+            this.freezeRejected = true;
         }
         return goesOn;
     }
 
     /** Return whether the child is running, or is freezing and may still resume. */
-    boolean isToRun() {
+    boolean isRunningOrFreezing() {
         return this.phase == ChildPhase.RUNNING || this.phase == ChildPhase.STOPPING && this.freezing;
     }
 
@@ -284,24 +284,24 @@ final class LocalChild {
     /** Mark the child as stopped, so that it is started as soon as that is permitted. */
     void awaitStart() {
         this.phase = ChildPhase.STOPPED;
-        this.unfit = false;
+        this.relocationPending = false;
     }
 
     /** Return whether the child cannot run on this member and should be relocated. */
-    boolean isUnfit() {
-        return this.unfit;
+    boolean needsRelocation() {
+        return this.relocationPending;
     }
 
     /** Cancel the relocation and keep the child on this member. */
-    void remain() {
-        this.unfit = false;
+    void cancelRelocation() {
+        this.relocationPending = false;
     }
 
     /**
      * Return why the bean could not be created, or {@code null} if it was created or
      * still may be.
      */
-    @Nullable String unbuilt() {
+    @Nullable String creationError() {
         return (this.up || this.phase.hasThread()) ? null : this.error;
     }
 
@@ -313,7 +313,7 @@ final class LocalChild {
                 && this.phase == ChildPhase.RUNNING && this.up;
     }
 
-    void forgetError() {
+    void clearError() {
         this.error = null;
     }
 
@@ -329,29 +329,29 @@ final class LocalChild {
         awaitStart();
     }
 
-    void forgetMark() {
+    void clearMark() {
         if (QuarantineMark.of(this.error) != null) {
             this.error = null;
         }
     }
 
     /** Return whether the child completed normally within its restart window. */
-    boolean returnsAtOnce(ExitReason reason, Instant now) {
+    boolean completedQuickly(ExitReason reason, Instant now) {
         return reason instanceof ExitReason.Completed && this.startedAt.isAfter(now.minus(this.policy.within()));
     }
 
     /** Reset the restart count. */
-    void forgetFailures() {
+    void resetRestartHistory() {
         this.history = null;
     }
 
-    void again(Instant now) {
+    void nextIncarnation(Instant now) {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
-        this.unwilling = false;
+        this.freezeRejected = false;
         this.startEpoch = this.claim.epoch();
         this.incarnation++;
-        this.behind = false;
+        this.claimChangePending = false;
         this.startedAt = now;
         this.up = false;
         this.overdue = false;
@@ -370,7 +370,7 @@ final class LocalChild {
         }
         if (this.arriving && reason instanceof ExitReason.Failed failed) {
             this.arriving = false;
-            this.unfit = true;
+            this.relocationPending = true;
             this.phase = ChildPhase.STOPPED;
             this.error = failed.error();
             return null;
@@ -381,7 +381,8 @@ final class LocalChild {
         RestartDecision decision = this.history.onExit(reason, this.startedAt, now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
-        this.unfit = this.phase == ChildPhase.PARKED && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
+        this.relocationPending = this.phase == ChildPhase.PARKED
+                && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
         return decision;
     }
 

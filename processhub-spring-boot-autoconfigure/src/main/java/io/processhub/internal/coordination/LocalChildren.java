@@ -63,7 +63,7 @@ final class LocalChildren {
     }
 
     /** Return whether no child has a thread. */
-    boolean runNothing() {
+    boolean noneHasThread() {
         return all().noneMatch((child) -> child.phase().hasThread());
     }
 
@@ -116,7 +116,7 @@ final class LocalChildren {
     }
 
     /** Record that a stopped child has left, so that its return counts as a migration. */
-    void forgetStop(ChildKey key) {
+    void clearStopped(ChildKey key) {
         this.stopped.remove(key);
     }
 
@@ -126,30 +126,30 @@ final class LocalChildren {
     }
 
     /** Queue all children for reconciliation. */
-    void lookAtAll() {
+    void queueAll() {
         this.member.work().soon(this.children.keySet());
     }
 
     /** Queue a child for reconciliation, including its placement. */
     void reconsider(ChildKey key) {
         if (has(key)) {
-            doubtPlace(key);
+            invalidatePlacement(key);
             this.member.work().soon(key);
         }
     }
 
     /** Re-evaluate a child's placement at its next reconciliation. */
-    void doubtPlace(ChildKey key) {
+    void invalidatePlacement(ChildKey key) {
         this.mayMove.add(key);
     }
 
     /** Re-evaluate the placement of every child at its next reconciliation. */
-    void doubtAllPlaces() {
+    void invalidateAllPlacements() {
         this.mayMove.addAll(this.children.keySet());
     }
 
     /** Record that a child belongs on this member. */
-    void confirmPlace(ChildKey key) {
+    void confirmPlacement(ChildKey key) {
         this.mayMove.remove(key);
     }
 

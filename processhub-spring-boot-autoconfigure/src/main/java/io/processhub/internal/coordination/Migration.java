@@ -37,10 +37,10 @@ import io.processhub.internal.registry.RegistryView;
 final class Migration {
 
     /** The maximum time for which a transferred child delays the next move. */
-    private static final Duration ARRIVAL_TIME = Duration.ofSeconds(3);
+    private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(3);
 
     /** The maximum time for which a child that is slow to stop delays the next move. */
-    private static final Duration ENDING_TIME = Duration.ofMillis(500);
+    private static final Duration SLOW_STOP_THRESHOLD = Duration.ofMillis(500);
 
     private final LocalMember member;
 
@@ -72,19 +72,20 @@ final class Migration {
      * Request the move of a running child that belongs on another member. A move in
      * progress starts over if its target no longer accepts the child.
      */
-    void want(ChildRecord row, Claim held, List<Member> owners) {
-        MemberId target = (this.roles.heir(row, held, owners) == null) ? Roles.ownerWithoutClaim(row, owners) : null;
+    void requestMove(ChildRecord row, Claim held, List<Member> owners) {
+        MemberId target = (this.roles.standbyToPromote(row, held, owners) == null)
+                ? Roles.ownerWithoutClaim(row, owners) : null;
         if (isRetiring(row)) {
             this.moves.cancel(row.key());
         }
-        this.moves.want(row.key(), target, this.member.isDraining() ? Instant.MAX : this.member.now());
+        this.moves.enqueue(row.key(), target, this.member.isDraining() ? Instant.MAX : this.member.now());
     }
 
     /**
      * Return whether a child's claim should be transferred while the child keeps running.
      * This requires a target, because any member could take a released claim.
      */
-    boolean isGivenAway(ChildRecord row, List<Member> owners) {
+    boolean shouldTransferWhileRunning(ChildRecord row, List<Member> owners) {
         return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null;
     }
 
@@ -94,13 +95,13 @@ final class Migration {
      * nowhere. A draining member waits for an unresponsive target only once, because
      * children that remain at the shutdown timeout lose their state.
      */
-    void gone(ChildKey key) {
+    void onChildLeft(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
         MemberId target = (move != null) ? move.awaitedAt() : null;
-        ChildRecord row = this.view.row(key);
-        boolean inVain = target != null && this.member.isDraining() && this.moves.isSilent(target);
+        ChildRecord row = this.view.get(key);
+        boolean inVain = target != null && this.member.isDraining() && this.moves.isUnresponsive(target);
         if (target != null && !inVain && row != null && row.claimOf(target) != null) {
-            this.moves.gone(key, target, this.member.now().plus(ARRIVAL_TIME));
+            this.moves.awaitArrival(key, target, this.member.now().plus(ARRIVAL_TIMEOUT));
         }
         else if (target != null) {
             // No arrival to wait for, for example because a standby was promoted instead.
@@ -147,8 +148,8 @@ final class Migration {
         }
         int away = this.moves.away(this.member.now());
         if (away > 0 && this.moves.waiting() > 0 && !this.member.now().isBefore(this.nextRound)) {
-            this.nextRound = this.member.now().plus(ARRIVAL_TIME);
-            this.member.later(ARRIVAL_TIME, () -> this.nextRound = Instant.MIN);
+            this.nextRound = this.member.now().plus(ARRIVAL_TIMEOUT);
+            this.member.later(ARRIVAL_TIMEOUT, () -> this.nextRound = Instant.MIN);
         }
         Set<ChildKey> slow = slow();
         int moving = this.moves.moving().size() - slow.size() + away;
@@ -157,7 +158,7 @@ final class Migration {
             .forEach(this::begin);
         this.toPrepare.forEach((node, specs) -> Outbox.chunks(specs)
             .forEach((chunk) -> this.member.send(node,
-                    new Message.PrepareChildren(this.member.directory().self().node(), chunk))));
+                    new Message.PrepareChildren(this.member.membership().self().node(), chunk))));
         this.toPrepare.clear();
     }
 
@@ -165,7 +166,7 @@ final class Migration {
      * Return the children that are slow to stop or stuck. They do not delay other moves.
      */
     private Set<ChildKey> slow() {
-        Instant before = this.member.now().minus(ENDING_TIME);
+        Instant before = this.member.now().minus(SLOW_STOP_THRESHOLD);
         return this.moves.moving((key, move) -> {
             LocalChild child = this.children.get(key);
             return child != null
@@ -184,8 +185,8 @@ final class Migration {
             return;
         }
         MemberId target = move.target();
-        Member member = (target == null || this.member.isDraining() && this.moves.isSilent(target)) ? null
-                : this.member.directory().findUp(target);
+        Member member = (target == null || this.member.isDraining() && this.moves.isUnresponsive(target)) ? null
+                : this.member.membership().findUp(target);
         boolean hands = this.roles.handsOver(child.role());
         if (!this.roles.movesHot(child.role()) || member == null && !hands) {
             leave(child, move);
@@ -196,7 +197,7 @@ final class Migration {
         }
         else {
             this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
-            this.member.later(this.strategies.migrationTimeout(), () -> giveUp(key, move));
+            this.member.later(this.strategies.migrationTimeout(), () -> onPrepareTimeout(key, move));
         }
     }
 
@@ -209,16 +210,16 @@ final class Migration {
     private void leaves(MoveQueue.Move move) {
         move.leave(this.member.now());
         if (this.moves.waiting() > 0) {
-            this.member.wakeAfter(ENDING_TIME);
+            this.member.wakeAfter(SLOW_STOP_THRESHOLD);
         }
     }
 
     /** Abandon a move whose target has not responded to the request to prepare. */
-    private void giveUp(ChildKey key, MoveQueue.Move move) {
+    private void onPrepareTimeout(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
         if (this.moves.find(key) == move && move.step() == MoveQueue.Step.PREPARING && target != null) {
             this.moves.missed(target);
-            stay(key, "member " + target + " did not respond in time", true);
+            postpone(key, "member " + target + " did not respond in time", true);
         }
     }
 
@@ -226,7 +227,7 @@ final class Migration {
         prepared.ready().forEach((key) -> proceed(key, prepared.member()));
         prepared.failures().forEach((key, reason) -> {
             if (this.moves.isPreparing(key, prepared.member())) {
-                stay(key, "member " + prepared.member() + " cannot accept the child: " + reason, true);
+                postpone(key, "member " + prepared.member() + " cannot accept the child: " + reason, true);
             }
         });
     }
@@ -254,7 +255,7 @@ final class Migration {
 
     private void freeze(LocalChild child, MoveQueue.Move move) {
         leaves(move);
-        boolean patient = this.moves.mayAskForTime(child.key(), this.member.now(), this.strategies.maxDeferTime());
+        boolean patient = this.moves.mayDefer(child.key(), this.member.now(), this.strategies.maxDeferTime());
         if (!patient) {
             this.member
                 .warn("Child " + child.key() + " has deferred its migration for " + this.strategies.maxDeferTime()
@@ -264,19 +265,19 @@ final class Migration {
     }
 
     /** Resume a child that has deferred its move or cannot hand over its state. */
-    void refused(CoordinatorInput.MoveRefused refused) {
+    void onMoveRejected(CoordinatorInput.MoveRejected refused) {
         LocalChild child = this.children.get(refused.key());
-        if (child == null || !child.is(refused.epoch(), refused.incarnation()) || !child.goOn()) {
+        if (child == null || !child.is(refused.epoch(), refused.incarnation()) || !child.resume()) {
             return;
         }
         this.member.work().soon(refused.key());
-        if (child.isBehind()) {
+        if (child.isClaimChangePending()) {
             this.member.outbox().add(child.changeClaim());
         }
         if (refused.deferred()) {
             this.moves.defer(refused.key(), this.member.now());
         }
-        stay(refused.key(), refused.reason(), refused.deferred());
+        postpone(refused.key(), refused.reason(), refused.deferred());
     }
 
     /**
@@ -285,7 +286,7 @@ final class Migration {
      * not depend on the target.
      * @param exportable whether the child's state can still be handed over
      */
-    private void stay(ChildKey key, String reason, boolean exportable) {
+    private void postpone(ChildKey key, String reason, boolean exportable) {
         LocalChild child = this.children.get(key);
         MoveQueue.Move move = this.moves.find(key);
         if (this.member.isDraining() && child != null && move != null && child.phase() == ChildPhase.RUNNING) {
@@ -296,7 +297,7 @@ final class Migration {
         this.moves.arrived(key);
         Duration pause = this.strategies.moveRetryInterval();
         this.moves.retryAt(key, this.member.now().plus(pause));
-        this.member.tell(new ProcessHubEvent.MigrationDeferred(key, reason));
+        this.member.publishEvent(new ProcessHubEvent.MigrationDeferred(key, reason));
         this.member.later(pause, () -> this.children.reconsider(key));
     }
 
@@ -309,7 +310,7 @@ final class Migration {
             this.member.warn("Child " + child.key() + " cannot hand over its state, but this member is leaving. "
                     + "It will restart on another member from its last checkpoint, or without state. Reason: "
                     + reason);
-            this.member.tell(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
+            this.member.publishEvent(new ProcessHubEvent.HandoverDelivered(child.key(), child.epoch(),
                     ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, reason));
         }
         leave(child, move);
@@ -349,7 +350,7 @@ final class Migration {
             return;
         }
         this.moves.cancel(key);
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         Claim claim = (row == null) ? null : row.claimOf(this.member.self());
         boolean given = move.hasArrived() || claim == null || claim.epoch() != child.epoch();
         if (child.phase() == ChildPhase.RUNNING && given) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveRequests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalMember member;
 
@@ -43,7 +43,7 @@ final class MoveRequests {
 
     private final StrategyCalls strategies;
 
-    private final EffectiveSettings agreement;
+    private final EffectiveSettings effectiveSettings;
 
     /** The requests that have not completed, by child and request number. */
     private final Map<ChildKey, Map<Long, CoordinatorInput.Move>> pending = new HashMap<>();
@@ -51,17 +51,17 @@ final class MoveRequests {
     private final Map<ChildKey, Order> orders = new HashMap<>();
 
     /** Children that are pinned to this member although another member owns them. */
-    private final Set<ChildKey> guests = new HashSet<>();
+    private final Set<ChildKey> pinned = new HashSet<>();
 
     private List<MemberId> members = List.of();
 
     MoveRequests(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies,
-            EffectiveSettings agreement) {
+            EffectiveSettings effectiveSettings) {
         this.member = member;
         this.children = children;
         this.view = view;
         this.strategies = strategies;
-        this.agreement = agreement;
+        this.effectiveSettings = effectiveSettings;
     }
 
     /** The target of a move, and when the move was last requested. */
@@ -69,21 +69,21 @@ final class MoveRequests {
     }
 
     void begin(CoordinatorInput.Move call) {
-        ChildRecord row = this.view.row(call.key());
+        ChildRecord row = this.view.get(call.key());
         Claim claim = (row == null) ? null : row.active().orElse(null);
-        String refusal = refusal(call, row, claim);
+        String refusal = rejectionReason(call, row, claim);
         if (refusal != null || claim == null) {
             complete(call.request(), refusal);
             return;
         }
         this.pending.computeIfAbsent(call.key(), (key) -> new LinkedHashMap<>()).put(call.request(), call);
-        this.member.later(PATIENCE, () -> expire(call));
+        this.member.later(TIMEOUT, () -> expire(call));
         Message.MoveChild order = new Message.MoveChild(call.key(), claim.epoch(), call.target());
         if (claim.member().equals(this.member.self())) {
             receive(order);
         }
         else {
-            this.member.directory()
+            this.member.membership()
                 .members()
                 .stream()
                 .filter((member) -> member.id().equals(claim.member()))
@@ -91,14 +91,15 @@ final class MoveRequests {
         }
     }
 
-    private @Nullable String refusal(CoordinatorInput.Move call, @Nullable ChildRecord row, @Nullable Claim claim) {
+    private @Nullable String rejectionReason(CoordinatorInput.Move call, @Nullable ChildRecord row,
+            @Nullable Claim claim) {
         if (row == null || row.isRemoved()) {
             return "the child does not exist";
         }
         Member target = up(call.target());
         if (target == null) {
             return "member " + call.target() + " is unknown or not accepting children (expected: one of "
-                    + this.member.directory().up().stream().map(Member::id).toList() + ")";
+                    + this.member.membership().up().stream().map(Member::id).toList() + ")";
         }
         if (claim == null) {
             return "no member holds the child; it is about to start on its owner";
@@ -114,7 +115,7 @@ final class MoveRequests {
     }
 
     private @Nullable Member up(MemberId id) {
-        return this.member.directory()
+        return this.member.membership()
             .up()
             .stream()
             .filter((member) -> member.id().equals(id))
@@ -125,21 +126,21 @@ final class MoveRequests {
     /** Handle a move order, either as the child's holder or as the target. */
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
-            this.guests.add(order.key());
+            this.pinned.add(order.key());
             return;
         }
-        ChildRecord row = this.view.row(order.key());
+        ChildRecord row = this.view.get(order.key());
         Claim claim = (row == null) ? null : row.claimOf(this.member.self());
         Member target = up(order.target());
         if (claim == null || claim.epoch() != order.epoch() || target == null) {
             return;
         }
         this.member.send(target.node(), order);
-        this.guests.remove(order.key());
+        this.pinned.remove(order.key());
         Order latest = new Order(order.target(), this.member.now());
         this.orders.put(order.key(), latest);
         this.children.reconsider(order.key());
-        this.member.later(PATIENCE, () -> {
+        this.member.later(TIMEOUT, () -> {
             if (this.orders.remove(order.key(), latest)) {
                 this.children.reconsider(order.key());
             }
@@ -152,14 +153,14 @@ final class MoveRequests {
      * another owner would otherwise be promoted instead.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
-        if (this.guests.contains(row.key())) {
+        if (this.pinned.contains(row.key())) {
             return withSelf(row, owners, 0);
         }
         Order wanted = this.orders.get(row.key());
         Member target = (wanted == null) ? null : up(wanted.target());
         if (target == null || row.claimOf(this.member.self()) == null || row.claimOf(target.id()) != null) {
             this.orders.remove(row.key());
-            if (this.agreement.areMovesPaused()) {
+            if (this.effectiveSettings.areMovesPaused()) {
                 return holdersFirst(row, owners);
             }
             boolean keeps = up(this.member.self()) == null;
@@ -170,7 +171,7 @@ final class MoveRequests {
 
     /** Add this member to the owners, so that the child stays here. */
     private List<Member> withSelf(ChildRecord row, List<Member> owners, int place) {
-        Member self = this.member.directory().self();
+        Member self = this.member.membership().self();
         if (self.isLeaving() || row.isRemoved() || row.claimOf(self.id()) == null || owners.contains(self)) {
             return owners;
         }
@@ -189,7 +190,7 @@ final class MoveRequests {
             return owners;
         }
         Map<MemberId, Member> staying = new HashMap<>();
-        this.member.directory().staying().forEach((member) -> staying.put(member.id(), member));
+        this.member.membership().staying().forEach((member) -> staying.put(member.id(), member));
         Stream<Member> holders = row.claims()
             .stream()
             .sorted(Comparator.comparing(Claim::role))
@@ -199,8 +200,8 @@ final class MoveRequests {
     }
 
     /** Return whether a child is pinned to this member. */
-    boolean isGuest(ChildKey key) {
-        return this.guests.contains(key);
+    boolean isPinned(ChildKey key) {
+        return this.pinned.contains(key);
     }
 
     /**
@@ -208,10 +209,10 @@ final class MoveRequests {
      * count as a change.
      */
     void membersChanged() {
-        List<MemberId> now = this.member.directory().staying().stream().map(Member::id).toList();
+        List<MemberId> now = this.member.membership().staying().stream().map(Member::id).toList();
         if (!now.equals(this.members)) {
             this.members = now;
-            forget();
+            reset();
         }
     }
 
@@ -219,8 +220,8 @@ final class MoveRequests {
      * Unpin all children and fail pending moves, so that the strategy's placement
      * applies.
      */
-    void forget() {
-        this.guests.clear();
+    void reset() {
+        this.pinned.clear();
         this.orders.clear();
         List<CoordinatorInput.Move> calls = this.pending.values()
             .stream()
@@ -233,9 +234,9 @@ final class MoveRequests {
     /**
      * Complete the pending moves of a child that has reached its target or was stopped.
      */
-    void settle(ChildKey key, @Nullable ChildRecord row) {
+    void reconcile(ChildKey key, @Nullable ChildRecord row) {
         if (row == null || row.isRemoved()) {
-            this.guests.remove(key);
+            this.pinned.remove(key);
         }
         Map<Long, CoordinatorInput.Move> calls = this.pending.get(key);
         List<CoordinatorInput.Move> waiting = (calls == null) ? List.of() : List.copyOf(calls.values());
@@ -250,7 +251,7 @@ final class MoveRequests {
     }
 
     private void expire(CoordinatorInput.Move call) {
-        end(call, "the child has not moved to " + call.target() + " within " + PATIENCE.toSeconds()
+        end(call, "the child has not moved to " + call.target() + " within " + TIMEOUT.toSeconds()
                 + " s; see the MigrationDeferred events and the log of its current member for the cause");
     }
 

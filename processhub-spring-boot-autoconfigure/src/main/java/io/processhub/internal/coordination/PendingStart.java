@@ -41,29 +41,29 @@ final class PendingStart {
         return this.call;
     }
 
-    boolean isOver() {
+    boolean isComplete() {
         return this.open.isEmpty();
     }
 
     /** Return the children whose start has not been acknowledged yet. */
-    List<ChildSpec> unanswered() {
+    List<ChildSpec> unacknowledged() {
         return this.open.values().stream().filter((spec) -> !this.started.containsKey(spec.key())).toList();
     }
 
     /** Return the children that have started but still lack replicas. */
-    List<ChildSpec> growing() {
+    List<ChildSpec> awaitingReplicas() {
         return this.open.values().stream().filter((spec) -> this.started.containsKey(spec.key())).toList();
     }
 
     /** Set the owners of a child. The first owner receives the request. */
-    void ask(ChildKey key, List<Member> owners) {
+    void setOwners(ChildKey key, List<Member> owners) {
         this.owners.put(key, owners);
     }
 
     /**
      * Return the member that received the request for a child, or {@code null} if none.
      */
-    @Nullable Member asked(ChildKey key) {
+    @Nullable Member recipient(ChildKey key) {
         return this.owners.containsKey(key) ? this.owners.get(key).getFirst() : null;
     }
 
@@ -123,7 +123,7 @@ final class PendingStart {
     }
 
     /** Return the children that are reported as failed but may still be started. */
-    List<ChildKey> doubtful() {
+    List<ChildKey> inDoubt() {
         return this.errors.stream()
             .filter((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum)
             .map(ChildError::key)
@@ -136,7 +136,7 @@ final class PendingStart {
      * the caller awaited the bean and this is the first claim, because no other replica
      * is known to be running yet.
      */
-    private Claim told(Claim claim, List<Claim> claims) {
+    private Claim reportedClaim(Claim claim, List<Claim> claims) {
         boolean known = this.call.awaitBuilt() && claim == claims.getFirst();
         return (known || claim.state() != Claim.State.RUNNING) ? claim
                 : claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
@@ -147,7 +147,7 @@ final class PendingStart {
         for (ChildSpec spec : this.call.specs()) {
             List<Claim> claims = this.started.get(spec.key());
             if (claims != null) {
-                inOrder.put(spec.key(), claims.stream().map((claim) -> told(claim, claims)).toList());
+                inOrder.put(spec.key(), claims.stream().map((claim) -> reportedClaim(claim, claims)).toList());
             }
         }
         return new StartResult(inOrder, this.errors, false);

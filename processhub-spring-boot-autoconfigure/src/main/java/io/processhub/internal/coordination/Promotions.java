@@ -40,11 +40,11 @@ final class Promotions {
     }
 
     /** Return whether a replicated child has no active replica or has lost a holder. */
-    boolean concern(ChildRecord row, Claim held) {
+    boolean needsDecision(ChildRecord row, Claim held) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
             return false;
         }
-        return this.roles.lacksActive(row) || this.roles.hasGone(row);
+        return this.roles.lacksActive(row) || this.roles.hasDepartedHolder(row);
     }
 
     /**
@@ -58,8 +58,8 @@ final class Promotions {
         }
         long epoch = this.roles.epochFor(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
         if (epoch > 0) {
-            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone(row), this.member.self(), epoch,
-                    this.quarantine.verdict(row)));
+            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), departedHolders(row), this.member.self(),
+                    epoch, this.quarantine.markForTakeover(row)));
             this.quarantine.recordTakeover(row);
         }
         return true;
@@ -70,8 +70,8 @@ final class Promotions {
      * it received its claim.
      * @return whether the role needed to change
      */
-    boolean recast(ChildRecord row, Claim held, List<Member> owners) {
-        Role due = this.roles.due(row, held, owners);
+    boolean correctRole(ChildRecord row, Claim held, List<Member> owners) {
+        Role due = this.roles.expectedRole(row, held, owners);
         if (due == held.role() || row.isRemoved()) {
             return false;
         }
@@ -87,9 +87,9 @@ final class Promotions {
         };
     }
 
-    private Set<MemberId> gone(ChildRecord row) {
+    private Set<MemberId> departedHolders(ChildRecord row) {
         Set<MemberId> gone = new HashSet<>();
-        row.claims().stream().map(Claim::member).filter(this.member::isGone).forEach(gone::add);
+        row.claims().stream().map(Claim::member).filter(this.member::isDown).forEach(gone::add);
         return gone;
     }
 
@@ -97,14 +97,14 @@ final class Promotions {
      * Promote an owner's standby and give up the claim of a child that has stopped here.
      * @return whether there is such a standby
      */
-    boolean passOn(ChildRecord row, Claim held, List<Member> owners) {
-        Claim heir = this.roles.heir(row, held, owners);
+    boolean promoteSuccessor(ChildRecord row, Claim held, List<Member> owners) {
+        Claim heir = this.roles.standbyToPromote(row, held, owners);
         if (heir == null) {
             return false;
         }
-        long epoch = this.roles.epochToHand(row, Role.ACTIVE, heir.member());
+        long epoch = this.roles.epochForTransfer(row, Role.ACTIVE, heir.member());
         if (epoch > 0) {
-            Set<MemberId> gone = gone(row);
+            Set<MemberId> gone = departedHolders(row);
             gone.add(held.member());
             LocalChild child = this.children.get(row.key());
             if (child != null) {

@@ -115,19 +115,19 @@ final class Quarantine {
      * Return whether no replica may be added because an existing replica is a suspect.
      */
     boolean blocksReplicas(ChildRecord row) {
-        return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isGone(claim.member()));
+        return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isDown(claim.member()));
     }
 
     /**
      * Return the mark for the claim that replaces a lost one, or null if it needs none.
      */
-    @Nullable String verdict(ChildRecord row) {
+    @Nullable String markForTakeover(ChildRecord row) {
         Claim lost = lostClaim(row);
         if (lost == null) {
             return null;
         }
         QuarantineMark mark = QuarantineMark.of(lost.error());
-        if (mark != null && mark.parks() || this.member.directory().saidGoodbye(lost.member())) {
+        if (mark != null && mark.parks() || this.member.membership().saidGoodbye(lost.member())) {
             return markOf(lost);
         }
         if (!wasRunning(lost)) {
@@ -147,14 +147,14 @@ final class Quarantine {
         // reasons.
         int limit = this.history.isTaker(row.key(), lost) ? 3 : 5;
         // If the only member crashes, no member is left to observe the trial.
-        boolean witnessed = this.member.directory().members().size() > 1;
+        boolean witnessed = this.member.membership().members().size() > 1;
         return (crashes >= limit && witnessed) ? QuarantineMark.WAITING.text(lost.member()) : null;
     }
 
     /** Count the crash, because this member is about to replace or free a lost claim. */
     void recordTakeover(ChildRecord row) {
         Claim lost = lostClaim(row);
-        if (lost != null && !this.member.directory().saidGoodbye(lost.member())) {
+        if (lost != null && !this.member.membership().saidGoodbye(lost.member())) {
             this.history.record(row, lost, crashes(row, lost));
         }
     }
@@ -182,7 +182,7 @@ final class Quarantine {
     private @Nullable Claim lostClaim(ChildRecord row) {
         Claim lost = null;
         for (Claim claim : row.claims()) {
-            if (claim.role() == Role.ACTIVE && this.member.isGone(claim.member())) {
+            if (claim.role() == Role.ACTIVE && this.member.isDown(claim.member())) {
                 lost = claim;
             }
         }
@@ -195,7 +195,7 @@ final class Quarantine {
     }
 
     private boolean canSpareMember() {
-        return this.member.directory().up().size() > Math.max(1, this.requiredMembers.getAsInt());
+        return this.member.membership().up().size() > Math.max(1, this.requiredMembers.getAsInt());
     }
 
     /** Delay other suspects until this one has had enough time to crash this member. */
@@ -264,14 +264,14 @@ final class Quarantine {
             return false;
         }
         if (this.window.isZero() || namesPresentMember(error) && mark != QuarantineMark.ON_TRIAL) {
-            child.forgetError();
+            child.clearError();
             this.member.work().soon(child.key());
             return false;
         }
         child.hold(mark.parks());
         this.member.work().soon(child.key());
         if (mark.parks()) {
-            this.member.tell(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
+            this.member.publishEvent(new ProcessHubEvent.ChildParked(child.key(), child.epoch(), error));
         }
         if (!mark.parks() || mark == QuarantineMark.DEFERRED) {
             this.queue.add(child);
@@ -293,14 +293,14 @@ final class Quarantine {
             .forEach((child) -> {
                 String mark = markOf(child.current());
                 if (mark != null && namesPresentMember(mark)) {
-                    this.member.note("Child " + child.key() + " is released from quarantine: its member has returned.");
+                    this.member.info("Child " + child.key() + " is released from quarantine: its member has returned.");
                     release(child, null);
                 }
             });
     }
 
     private boolean namesPresentMember(String mark) {
-        for (Member present : this.member.directory().members()) {
+        for (Member present : this.member.membership().members()) {
             if (mark.contains(" " + present.id().value() + ",") || mark.contains(" " + present.id().value() + ".")) {
                 return true;
             }
@@ -338,7 +338,7 @@ final class Quarantine {
     private List<LocalChild> nextGroup() {
         // A member that has just joined may not have its copy of the registry yet.
         boolean spare = canSpareMember()
-                && this.member.directory().lastArrival().plus(MembershipView.SILENCE).isBefore(this.member.now());
+                && this.member.membership().lastArrival().plus(MembershipView.SILENCE).isBefore(this.member.now());
         List<LocalChild> ready = new ArrayList<>(this.queue);
         ready
             .removeIf((child) -> child.phase() != ChildPhase.WAITING && !(spare && child.phase() == ChildPhase.PARKED));
@@ -372,9 +372,9 @@ final class Quarantine {
     }
 
     private void acquit(LocalChild child) {
-        ChildRecord row = this.view.row(child.key());
+        ChildRecord row = this.view.get(child.key());
         if (row != null && this.children.get(child.key()) == child) {
-            child.forgetMark();
+            child.clearMark();
             this.member.work().soon(child.key());
             this.history.record(row, child.current(), 0);
         }

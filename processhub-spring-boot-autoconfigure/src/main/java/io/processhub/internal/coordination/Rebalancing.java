@@ -18,13 +18,13 @@ import io.processhub.internal.protocol.LocalMember;
  */
 final class Rebalancing {
 
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /**
      * The time after which a redistribution is reported as incomplete. A child may never
      * end, or never be taken over.
      */
-    private static final Duration LONGEST = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final LocalMember member;
 
@@ -49,7 +49,7 @@ final class Rebalancing {
     }
 
     private List<MemberId> up() {
-        return this.member.directory().up().stream().map(Member::id).toList();
+        return this.member.membership().up().stream().map(Member::id).toList();
     }
 
     /** Return whether a redistribution is in progress. May be called from any thread. */
@@ -65,11 +65,12 @@ final class Rebalancing {
             return;
         }
         this.lastChange = this.member.now();
-        this.member.tell(new ProcessHubEvent.RedistributionStarted(without(this.up, before), without(before, this.up)));
+        this.member.publishEvent(
+                new ProcessHubEvent.RedistributionStarted(without(this.up, before), without(before, this.up)));
         if (!this.running) {
             this.running = true;
             this.since = this.member.now();
-            lookLater();
+            scheduleCheck();
         }
     }
 
@@ -78,31 +79,31 @@ final class Rebalancing {
         return members.stream().filter((member) -> !excluded.contains(member)).toList();
     }
 
-    private void lookLater() {
-        this.member.later(LOOK, this::look);
+    private void scheduleCheck() {
+        this.member.later(CHECK_INTERVAL, this::check);
     }
 
     /**
      * End the redistribution if it has settled. This waits for the second scan, which
      * follows each membership change after the retry delay.
      */
-    private void look() {
+    private void check() {
         boolean given = !this.member.now().isBefore(this.lastChange.plus(this.retryDelay));
         if (given && this.settled.getAsBoolean()) {
             end(true);
         }
-        else if (!this.member.now().isBefore(this.since.plus(LONGEST))) {
+        else if (!this.member.now().isBefore(this.since.plus(TIMEOUT))) {
             end(false);
         }
         else {
-            lookLater();
+            scheduleCheck();
         }
     }
 
     private void end(boolean complete) {
         this.running = false;
-        this.member
-            .tell(new ProcessHubEvent.RedistributionEnded(Duration.between(this.since, this.member.now()), complete));
+        this.member.publishEvent(
+                new ProcessHubEvent.RedistributionEnded(Duration.between(this.since, this.member.now()), complete));
     }
 
 }

@@ -34,11 +34,11 @@ final class Reconciler {
 
     private final Restarts restarts;
 
-    private final LateStarts late;
+    private final LateStarts lateStarts;
 
     private final StartRequests starts;
 
-    private final StartRequestHandler orders;
+    private final StartRequestHandler startHandler;
 
     private final StopRequests stops;
 
@@ -50,16 +50,16 @@ final class Reconciler {
 
     private final Promotions promotions;
 
-    private final FailedChildRelocator unfit;
+    private final FailedChildRelocator relocator;
 
     private final ClaimDecisions decisions;
 
     private final Quarantine quarantine;
 
     Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
-            Restarts restarts, LateStarts late, StartRequests starts, StartRequestHandler orders, StopRequests stops,
-            MoveRequests moveRequests, Migration migration, Claims claims, Promotions promotions,
-            FailedChildRelocator unfit, ClaimDecisions decisions, Quarantine quarantine) {
+            Restarts restarts, LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler,
+            StopRequests stops, MoveRequests moveRequests, Migration migration, Claims claims, Promotions promotions,
+            FailedChildRelocator relocator, ClaimDecisions decisions, Quarantine quarantine) {
         this.member = member;
         this.quarantine = quarantine;
         this.children = children;
@@ -67,15 +67,15 @@ final class Reconciler {
         this.quorum = quorum;
         this.roles = roles;
         this.restarts = restarts;
-        this.late = late;
+        this.lateStarts = lateStarts;
         this.starts = starts;
-        this.orders = orders;
+        this.startHandler = startHandler;
         this.stops = stops;
         this.moveRequests = moveRequests;
         this.migration = migration;
         this.claims = claims;
         this.promotions = promotions;
-        this.unfit = unfit;
+        this.relocator = relocator;
         this.decisions = decisions;
     }
 
@@ -85,14 +85,14 @@ final class Reconciler {
      */
     boolean round() {
         List<ChildKey> keys = this.member.work().take(Outbox.BATCH);
-        keys.forEach(this.starts::rowChanged);
-        if (this.quorum.quorums().isMissing()) {
+        keys.forEach(this.starts::recordChanged);
+        if (this.quorum.status().isMissing()) {
             keys.forEach(this::suspend);
         }
         else {
-            keys.forEach(this::settle);
+            keys.forEach(this::reconcile);
             this.decisions.round();
-            this.unfit.round();
+            this.relocator.round();
             this.migration.round();
             this.quorum.grants().releaseUnused(keys);
         }
@@ -106,11 +106,11 @@ final class Reconciler {
      * children nor a quorum that does not return prevent it from leaving.
      */
     boolean hasHandedOver() {
-        if (this.quorum.quorums().isMissing()) {
-            return (this.quorum.quorums().isGivenUp() || !this.quorum.isNeeded())
+        if (this.quorum.status().isMissing()) {
+            return (this.quorum.status().isGivenUp() || !this.quorum.isNeeded())
                     && this.children.all().allMatch((child) -> child.isStuck() || !child.phase().hasThread());
         }
-        return this.orders.isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
+        return this.startHandler.isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
                 && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
     }
 
@@ -127,16 +127,17 @@ final class Reconciler {
      */
     private void suspend(ChildKey key) {
         LocalChild child = this.children.get(key);
-        if (child != null && child.isToRun()) {
+        if (child != null && child.isRunningOrFreezing()) {
             this.children.abort(child);
         }
     }
 
-    private void settle(ChildKey key) {
-        ChildRecord row = this.registry.view().row(key);
-        this.moveRequests.settle(key, row);
-        if (this.registry.calls().isBusy(key) || this.stops.settle(key, row) || this.late.settle(key, row)
-                || this.orders.settle(key, row) || this.registry.updateRequests().settle(key) || row == null) {
+    private void reconcile(ChildKey key) {
+        ChildRecord row = this.registry.view().get(key);
+        this.moveRequests.reconcile(key, row);
+        if (this.registry.calls().isBusy(key) || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
+                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
+                || row == null) {
             return;
         }
         Claim claim = row.claimOf(this.member.self());
@@ -145,13 +146,13 @@ final class Reconciler {
             child = lostClaim(row, child, claim);
         }
         if (child != null && claim != null) {
-            settleHeld(row, claim, child);
+            reconcileHeld(row, claim, child);
         }
         else if (claim != null) {
-            settleGranted(row, claim);
+            reconcileGranted(row, claim);
         }
         else if (child == null) {
-            this.decisions.addForeign(row);
+            this.decisions.addNotHeld(row);
         }
     }
 
@@ -163,12 +164,12 @@ final class Reconciler {
         if (!child.phase().hasThread()) {
             drop(child);
             if (own == null) {
-                this.children.forgetStop(child.key());
+                this.children.clearStopped(child.key());
             }
             return null;
         }
-        if (child.isToRun() && !this.migration.isRetiring(row)) {
-            this.member.tell(new ProcessHubEvent.DuplicateResolved(child.key(), child.epoch(),
+        if (child.isRunningOrFreezing() && !this.migration.isRetiring(row)) {
+            this.member.publishEvent(new ProcessHubEvent.DuplicateResolved(child.key(), child.epoch(),
                     (own != null) ? own : row.active().orElse(null)));
             if (!this.quorum.voting().isRequired() && !row.isRemoved() && row.active().isPresent()) {
                 this.member.outbox().add(child.offerState());
@@ -184,21 +185,21 @@ final class Reconciler {
         if (this.quorum.lease().epochOf(key) == child.epoch()) {
             this.quorum.lease().release(key);
         }
-        this.migration.gone(key);
+        this.migration.onChildLeft(key);
     }
 
-    private void settleHeld(ChildRecord row, Claim claim, LocalChild child) {
+    private void reconcileHeld(ChildRecord row, Claim claim, LocalChild child) {
         if (row.revision() != child.revision() && !row.isRemoved()) {
             this.restarts.change(row, child);
         }
         if (claim.epoch() != child.epoch()) {
-            settleAhead(row, claim, child);
+            reconcileNewerClaim(row, claim, child);
             return;
         }
         if (claim.incarnation() > child.incarnation() && !row.isRemoved()) {
             this.restarts.beginRestart(child);
         }
-        if (child.isToRun() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
+        if (child.isRunningOrFreezing() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
             this.children.abort(child);
             return;
         }
@@ -213,11 +214,11 @@ final class Reconciler {
         else if (row.isRemoved() && !child.phase().hasThread()) {
             this.claims.release(row, claim);
         }
-        else if (row.isRemoved() && child.isToRun()) {
+        else if (row.isRemoved() && child.isRunningOrFreezing()) {
             this.children.stop(child);
         }
-        else if (child.isUnfit()) {
-            this.unfit.add(row);
+        else if (child.needsRelocation()) {
+            this.relocator.add(row);
         }
         else if (!child.report(claim).equals(claim)) {
             Claim report = child.report(claim);
@@ -226,14 +227,14 @@ final class Reconciler {
                         report.incarnation(), report.error()));
         }
         else if (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key()) || this.member.isDraining()
-                || this.promotions.concern(row, claim)) {
+                || this.promotions.needsDecision(row, claim)) {
             this.decisions.add(row);
         }
     }
 
     /** Handle a child that has yet to switch to its record's newer claim, or to end. */
-    private void settleAhead(ChildRecord row, Claim claim, LocalChild child) {
-        if (child.isToRun() && row.isRemoved()) {
+    private void reconcileNewerClaim(ChildRecord row, Claim claim, LocalChild child) {
+        if (child.isRunningOrFreezing() && row.isRemoved()) {
             this.children.stop(child);
         }
         else if (child.phase() == ChildPhase.RUNNING && this.roles.isAhead(row.key(), claim)) {
@@ -245,14 +246,14 @@ final class Reconciler {
      * Handle a claim of this member that has no local child yet. The holder honors the
      * claim regardless of which member created it.
      */
-    private void settleGranted(ChildRecord row, Claim claim) {
+    private void reconcileGranted(ChildRecord row, Claim claim) {
         if (row.isRemoved()) {
             this.claims.release(row, claim);
         }
         else if (this.member.isDraining()) {
             this.decisions.add(row);
         }
-        else if (!this.member.directory().self().knows(row.spec().type())) {
+        else if (!this.member.membership().self().knows(row.spec().type())) {
             // A member that has the type can take the claim and start from scratch.
             this.claims.release(row, claim);
         }

@@ -115,7 +115,7 @@ final class Restarts {
 
     private void recovered(LocalChild child, int incarnation) {
         if (child.hasRecovered(incarnation)) {
-            child.forgetError();
+            child.clearError();
             this.member.work().soon(child.key());
         }
     }
@@ -125,7 +125,7 @@ final class Restarts {
         if (child != null && child.phase() == ChildPhase.STOPPING) {
             child.markOverdue();
             this.member.work().soon(signal.key());
-            this.member.tell(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
+            this.member.publishEvent(new ProcessHubEvent.ChildStuck(signal.key(), signal.epoch(), signal.stack()));
         }
     }
 
@@ -137,7 +137,7 @@ final class Restarts {
         this.member.work().soon(signal.key());
         RestartDecision decision = child.exited(signal.reason(), this.member.now());
         if (decision instanceof RestartDecision.Restart restart) {
-            if (child.returnsAtOnce(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
+            if (child.completedQuickly(signal.reason(), this.member.now()) && this.returning.add(child.spec().type())) {
                 this.member.warn("Child " + child.key()
                         + " returned from its run method immediately and will be restarted repeatedly because it is"
                         + " permanent. If children of type " + child.spec().type()
@@ -145,8 +145,8 @@ final class Restarts {
             }
             this.member.later(restart.delay(), () -> restart(child, signal.incarnation()));
         }
-        else if (decision instanceof RestartDecision.Park park && !child.isUnfit()) {
-            this.member.tell(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
+        else if (decision instanceof RestartDecision.Park park && !child.needsRelocation()) {
+            this.member.publishEvent(new ProcessHubEvent.ChildParked(signal.key(), signal.epoch(), park.error()));
         }
     }
 
@@ -155,7 +155,7 @@ final class Restarts {
      * can be any member, restarts the child when it sees the updated record.
      */
     void restart(CoordinatorInput.Restart wish) {
-        ChildRecord row = this.registry.view().row(wish.key());
+        ChildRecord row = this.registry.view().get(wish.key());
         Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(wish.holder());
         if (claim == null || claim.epoch() != wish.epoch()) {
             return;
@@ -179,9 +179,10 @@ final class Restarts {
             child.awaitStart();
         }
         else {
-            child.again(this.member.now());
+            child.nextIncarnation(this.member.now());
             this.member.outbox().add(child.start());
-            this.member.tell(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
+            this.member
+                .publishEvent(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
         }
     }
 
@@ -203,7 +204,7 @@ final class Restarts {
     void change(ChildRecord row, LocalChild child) {
         boolean anew = !Objects.equals(child.spec().args(), row.spec().args());
         child.change(row, policy(row.spec()));
-        this.children.doubtPlace(row.key());
+        this.children.invalidatePlacement(row.key());
         if (anew && !child.phase().hasThread()) {
             beginRestart(child);
         }
@@ -214,7 +215,7 @@ final class Restarts {
      * possible.
      */
     void endOutdated(LocalChild child) {
-        if (child.isWilling() && this.roles.handsOver(child.role())) {
+        if (child.mayFreeze() && this.roles.handsOver(child.role())) {
             this.children.freeze(child, true);
         }
         else {
@@ -226,9 +227,9 @@ final class Restarts {
      * Begin a requested restart. The new incarnation starts once the thread has ended.
      */
     void beginRestart(LocalChild child) {
-        child.forgetFailures();
-        child.forgetMark();
-        if (child.isToRun()) {
+        child.resetRestartHistory();
+        child.clearMark();
+        if (child.isRunningOrFreezing()) {
             this.children.stop(child);
         }
         else if (child.phase() == ChildPhase.WAITING || child.phase() == ChildPhase.PARKED) {
@@ -245,7 +246,7 @@ final class Restarts {
         LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
         if (child != null) {
             child.superseded(superseded.by());
-            if (child.isToRun()) {
+            if (child.isRunningOrFreezing()) {
                 this.children.abort(child);
             }
             this.member.work().soon(child.key());
@@ -259,7 +260,7 @@ final class Restarts {
      */
     void fenced(CoordinatorInput.ChildFenced fenced) {
         LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());
-        if (child != null && child.isToRun()) {
+        if (child != null && child.isRunningOrFreezing()) {
             this.children.abort(child);
         }
     }

@@ -8,8 +8,8 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.StoredRow;
 import io.processhub.internal.registry.RegistryView;
 
 /**
@@ -22,7 +22,7 @@ final class RestoredChildren {
 
     private final RegistryView view;
 
-    private final TakeoverPace pace;
+    private final TakeoverRateLimiter rateLimiter;
 
     /** The children that are waiting for their turn, in the order of reconciliation. */
     private final SequencedSet<ChildKey> waiting = new LinkedHashSet<>();
@@ -34,10 +34,10 @@ final class RestoredChildren {
 
     private boolean armed;
 
-    RestoredChildren(LocalMember member, RegistryView view, TakeoverPace pace) {
+    RestoredChildren(LocalMember member, RegistryView view, TakeoverRateLimiter rateLimiter) {
         this.member = member;
         this.view = view;
-        this.pace = pace;
+        this.rateLimiter = rateLimiter;
     }
 
     /**
@@ -46,11 +46,11 @@ final class RestoredChildren {
      */
     boolean admits(ChildRecord row) {
         ChildKey key = row.key();
-        if (!StoredRow.isRecovered(row) || this.admitted.contains(key)) {
+        if (!DurableRecords.isRecovered(row) || this.admitted.contains(key)) {
             return true;
         }
-        this.pace.meet(this.member.directory().members().size(), this.member.now());
-        if (this.pace.take(this.member.now())) {
+        this.rateLimiter.observeClusterSize(this.member.membership().members().size(), this.member.now());
+        if (this.rateLimiter.tryAcquire(this.member.now())) {
             this.waiting.remove(key);
             this.admitted.add(key);
         }
@@ -69,13 +69,13 @@ final class RestoredChildren {
     private void arm() {
         if (!this.armed) {
             this.armed = true;
-            this.member.timers().at(this.pace.next(this.member.now()), this::release);
+            this.member.timers().at(this.rateLimiter.next(this.member.now()), this::release);
         }
     }
 
     private void release() {
         this.armed = false;
-        List<ChildKey> next = this.waiting.stream().limit(this.pace.available(this.member.now())).toList();
+        List<ChildKey> next = this.waiting.stream().limit(this.rateLimiter.available(this.member.now())).toList();
         next.forEach(this.waiting::remove);
         this.member.work().soon(next);
         this.admitted.removeIf(this::isTaken);
@@ -85,8 +85,8 @@ final class RestoredChildren {
     }
 
     private boolean isTaken(ChildKey key) {
-        ChildRecord row = this.view.row(key);
-        return row == null || !StoredRow.isRecovered(row);
+        ChildRecord row = this.view.get(key);
+        return row == null || !DurableRecords.isRecovered(row);
     }
 
 }

@@ -75,9 +75,9 @@ final class Roles {
      * Return the epoch under which a stopped child may be transferred, or 0 if it may not
      * be transferred yet.
      */
-    long epochToHand(ChildRecord row, Role role, MemberId to) {
+    long epochForTransfer(ChildRecord row, Role role, MemberId to) {
         if (isFenced(role)) {
-            return this.quorum.grants().epochToHand(row.key(), to, row.epoch());
+            return this.quorum.grants().epochForHandover(row.key(), to, row.epoch());
         }
         return mayAdd(row.key()) ? row.epoch() + 1 : 0;
     }
@@ -91,7 +91,7 @@ final class Roles {
     private boolean mayAdd(ChildKey key) {
         Instant confirmed = this.quorum.voting().isRequired() ? this.quorum.lease().until() : Instant.MAX;
         if (confirmed.equals(Instant.MAX)
-                || this.member.directory().lastDeparture().plus(this.times.duration()).isBefore(confirmed)) {
+                || this.member.membership().lastDeparture().plus(this.times.duration()).isBefore(confirmed)) {
             return true;
         }
         this.member.later(this.times.interval(), () -> this.member.work().soon(key));
@@ -118,14 +118,14 @@ final class Roles {
 
     /** Return the claims whose holders have not left or died. */
     List<Claim> live(ChildRecord row) {
-        return hasGone(row) ? row.claims().stream().filter((claim) -> !this.member.isGone(claim.member())).toList()
-                : row.claims();
+        return hasDepartedHolder(row)
+                ? row.claims().stream().filter((claim) -> !this.member.isDown(claim.member())).toList() : row.claims();
     }
 
-    boolean hasGone(ChildRecord row) {
+    boolean hasDepartedHolder(ChildRecord row) {
         // Avoid streams: this runs for every record on every membership change.
         for (Claim claim : row.claims()) {
-            if (this.member.isGone(claim.member())) {
+            if (this.member.isDown(claim.member())) {
                 return true;
             }
         }
@@ -167,7 +167,7 @@ final class Roles {
      * claim has ended. Returns {@code null} if there is none, or if the given claim is
      * not that of the single active replica.
      */
-    @Nullable Claim heir(ChildRecord row, Claim held, List<Member> owners) {
+    @Nullable Claim standbyToPromote(ChildRecord row, Claim held, List<Member> owners) {
         if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive()) {
             return null;
         }
@@ -183,7 +183,7 @@ final class Roles {
             return List.of();
         }
         List<MemberId> order = new ArrayList<>(owners.stream().map(Member::id).toList());
-        this.member.directory()
+        this.member.membership()
             .staying()
             .stream()
             .map(Member::id)
@@ -200,7 +200,7 @@ final class Roles {
      * active, the role is active. If it allows only one and several are active, only the
      * first owner among them stays active. In all other cases the role is unchanged.
      */
-    Role due(ChildRecord row, Claim held, List<Member> owners) {
+    Role expectedRole(ChildRecord row, Claim held, List<Member> owners) {
         Role others = this.strategies.role(Math.max(1, this.strategies.copies() - 1));
         if (!this.strategies.hasOneActive()) {
             return (others == Role.ACTIVE) ? others : held.role();

@@ -109,12 +109,12 @@ final class StalledChildren {
         this.stalls = current;
         overdue.keySet().forEach(this.children::reconsider);
         this.member.work().soon(overdue.keySet());
-        overdue.keySet().removeIf((key) -> !this.member.isEldest() && !isClaimedHere(key));
+        overdue.keySet().removeIf((key) -> !this.member.isOldest() && !isClaimedHere(key));
         report(overdue);
     }
 
     private boolean isClaimedHere(ChildKey key) {
-        ChildRecord row = this.registry.view().row(key);
+        ChildRecord row = this.registry.view().get(key);
         return row != null && row.claimOf(this.member.self()) != null;
     }
 
@@ -138,7 +138,7 @@ final class StalledChildren {
         if (!waitsHere && !isUnclaimed(row)) {
             return null;
         }
-        if (this.quorum.quorums().isMissing()) {
+        if (this.quorum.status().isMissing()) {
             return StallStep.QUORUM;
         }
         if (this.registry.calls().isBusy(row.key())) {
@@ -154,7 +154,7 @@ final class StalledChildren {
 
     private boolean isUnclaimed(ChildRecord row) {
         for (Claim claim : row.claims()) {
-            if (this.member.directory().isHere(claim.member())) {
+            if (this.member.membership().isPresent(claim.member())) {
                 return claim.role() == Role.PASSIVE && this.roles.lacksActive(row);
             }
         }
@@ -174,7 +174,7 @@ final class StalledChildren {
         });
         due.forEach(this::warn);
         if (found.isEmpty() && !this.counts.isEmpty()) {
-            this.member.note("No child is stalled on this member any more.");
+            this.member.info("No child is stalled on this member any more.");
         }
         this.counts = Collections.unmodifiableMap(found);
     }

@@ -41,9 +41,9 @@ final class StartRequestHandler {
      */
     private static final int MAX_HOPS = 3;
 
-    private static final int PATIENCE_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
-    private static final Duration LONGEST_BUILDING = Duration.ofMinutes(10);
+    private static final Duration BEAN_CREATION_TIMEOUT = Duration.ofMinutes(10);
 
     private final LocalMember member;
 
@@ -133,8 +133,8 @@ final class StartRequestHandler {
             if (owning.isEmpty()) {
                 fail(message, this.strategies.noOwner(spec.key()));
             }
-            else if (ClaimDecisions.placeIn(owning, this.member.self()) >= 0
-                    || message.hops() >= MAX_HOPS && this.member.directory().self().isUp()) {
+            else if (ClaimDecisions.ownerIndex(owning, this.member.self()) >= 0
+                    || message.hops() >= MAX_HOPS && this.member.membership().self().isUp()) {
                 accept(message, spec);
             }
             else {
@@ -143,18 +143,19 @@ final class StartRequestHandler {
         }
         elsewhere.forEach((node, specs) -> {
             this.member.send(node, message.passedOn(specs));
-            this.member.tell(new ProcessHubEvent.StartsForwarded(node, specs.stream().map(ChildSpec::key).toList()));
+            this.member
+                .publishEvent(new ProcessHubEvent.StartsForwarded(node, specs.stream().map(ChildSpec::key).toList()));
         });
     }
 
     private boolean isAdmitted(List<ChildSpec> specs) {
-        Member self = this.member.directory().self();
+        Member self = this.member.membership().self();
         return self.isUp() && specs.stream().allMatch(self::canRun);
     }
 
     private void accept(Message.StartChildren message, ChildSpec spec) {
         this.orders.computeIfAbsent(spec.key(), (key) -> new ArrayDeque<>(1))
-            .add(new Order(message, spec, this.member.now().plusSeconds(PATIENCE_SECONDS)));
+            .add(new Order(message, spec, this.member.now().plusSeconds(TIMEOUT_SECONDS)));
         this.member.work().soon(spec.key());
     }
 
@@ -169,14 +170,14 @@ final class StartRequestHandler {
      * Advance the requests for a child.
      * @return whether a registry command was issued
      */
-    boolean settle(ChildKey key, @Nullable ChildRecord row) {
+    boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         Deque<Order> waiting = this.orders.get(key);
         if (waiting != null && withdrawUnbuilt(waiting.element(), row)) {
             return true;
         }
         while (waiting != null && !waiting.isEmpty()) {
             Order order = waiting.element();
-            if (isLate(order) || answer(order, row)) {
+            if (isExpired(order) || tryRespond(order, row)) {
                 waiting.remove();
             }
             else if (isOrphaned(order, row)) {
@@ -209,7 +210,7 @@ final class StartRequestHandler {
         }
         LocalChild child = this.children.get(order.spec.key());
         if (order.unbuilt == null && child != null) {
-            order.unbuilt = child.unbuilt();
+            order.unbuilt = child.creationError();
         }
         if (order.unbuilt == null) {
             return false;
@@ -231,20 +232,20 @@ final class StartRequestHandler {
      * Return whether a request has expired. A request that awaits the bean has more time,
      * unless this member is draining.
      */
-    private boolean isLate(Order order) {
+    private boolean isExpired(Order order) {
         boolean patient = order.awaitBuilt && !this.member.isDraining();
         return order.unbuilt == null
-                && order.deadline.plus(patient ? LONGEST_BUILDING : Duration.ZERO).isBefore(this.member.now());
+                && order.deadline.plus(patient ? BEAN_CREATION_TIMEOUT : Duration.ZERO).isBefore(this.member.now());
     }
 
-    private boolean answer(Order order, @Nullable ChildRecord row) {
+    private boolean tryRespond(Order order, @Nullable ChildRecord row) {
         if (order.unbuilt != null) {
             fail(order, new ChildError.Refused(order.spec.key(), "the bean could not be created: " + order.unbuilt));
             return true;
         }
         if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
             // Starting the child again would undo the stop.
-            fail(order, new ChildError.Refused(row.key(), Message.StartAnswer.STOPPED));
+            fail(order, new ChildError.Refused(row.key(), Message.StartResponse.STOPPED));
             return true;
         }
         if (row == null || row.isRemoved() || row.startId() == order.request && isAwaited(order, row)) {
@@ -287,14 +288,14 @@ final class StartRequestHandler {
                     order.unlessStopped));
             return true;
         }
-        return this.quorum.grants().isRefused(order.spec.key()) && askWhoHas(order, row);
+        return this.quorum.grants().isAwaitingRetry(order.spec.key()) && readHolder(order, row);
     }
 
     /**
      * Read the record from the map, because the voters reserve the child for another
      * member although the view has no record of it.
      */
-    private boolean askWhoHas(Order order, @Nullable ChildRecord row) {
+    private boolean readHolder(Order order, @Nullable ChildRecord row) {
         if (row != null || order.confirmed) {
             return false;
         }
@@ -310,15 +311,15 @@ final class StartRequestHandler {
      */
     void quorumLost() {
         this.member.later(this.times.duration(), () -> {
-            if (this.quorum.quorums().isMissing()) {
+            if (this.quorum.status().isMissing()) {
                 new TreeSet<>(this.orders.keySet())
-                    .forEach((key) -> fail(key, this.quorum.quorums().refusal(key), (order) -> !order.begun));
+                    .forEach((key) -> fail(key, this.quorum.status().noQuorumError(key), (order) -> !order.begun));
             }
         });
     }
 
     /** Fail the requests for a child that the durable store has rejected. */
-    void refused(ChildKey key, String reason) {
+    void onRejected(ChildKey key, String reason) {
         fail(key, new ChildError.NotStored(key, reason));
     }
 

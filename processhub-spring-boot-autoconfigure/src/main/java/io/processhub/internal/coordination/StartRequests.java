@@ -41,40 +41,40 @@ final class StartRequests {
     private final Map<Long, PendingStart> pending = new LinkedHashMap<>();
 
     /** The requests of the children that have started but still lack replicas. */
-    private final Map<ChildKey, PendingStart> growing = new HashMap<>();
+    private final Map<ChildKey, PendingStart> awaitingReplicas = new HashMap<>();
 
     /** The requests that are waiting for the first quorum. */
     private final List<CoordinatorInput.Start> waiting = new ArrayList<>();
 
-    private final LateStarts late;
+    private final LateStarts lateStarts;
 
     StartRequests(LocalMember member, Registry registry, QuorumStatus quorums, StrategyCalls strategies, Roles roles,
-            LateStarts late) {
+            LateStarts lateStarts) {
         this.member = member;
         this.registry = registry;
         this.quorums = quorums;
         this.strategies = strategies;
         this.roles = roles;
-        this.late = late;
+        this.lateStarts = lateStarts;
     }
 
     void begin(CoordinatorInput.Start call) {
         PendingStart start = new PendingStart(call);
-        this.late.wanted(call);
+        this.lateStarts.extendDeadlines(call);
         if (this.quorums.isMissing()) {
             await(start);
             return;
         }
-        if (call.checkExisting() && refuseExisting(start)) {
+        if (call.checkExisting() && rejectExisting(start)) {
             complete(start);
             return;
         }
         long request = call.request();
         this.pending.put(request, start);
         this.member.later(call.timeout(), () -> expire(request));
-        this.strategies.refusals(start.unanswered())
+        this.strategies.refusals(start.unacknowledged())
             .forEach((key, reason) -> start.fail(new ChildError.Refused(key, reason)));
-        route(start, start.unanswered());
+        route(start, start.unacknowledged());
         if (this.strategies.copies() > 1) {
             this.member.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
         }
@@ -86,25 +86,25 @@ final class StartRequests {
      */
     private void await(PendingStart start) {
         if (!this.quorums.isAwaited()) {
-            refuseForLackOfQuorum(start);
+            rejectForLackOfQuorum(start);
             return;
         }
         this.waiting.add(start.call());
         long request = start.call().request();
-        this.member.later(start.call().timeout(), () -> giveUp(request));
+        this.member.later(start.call().timeout(), () -> onQuorumTimeout(request));
     }
 
-    private void giveUp(long request) {
+    private void onQuorumTimeout(long request) {
         for (CoordinatorInput.Start call : List.copyOf(this.waiting)) {
             if (call.request() == request) {
                 this.waiting.remove(call);
-                refuseForLackOfQuorum(new PendingStart(call));
+                rejectForLackOfQuorum(new PendingStart(call));
             }
         }
     }
 
-    private void refuseForLackOfQuorum(PendingStart start) {
-        start.unanswered().forEach((spec) -> start.fail(this.quorums.refusal(spec.key())));
+    private void rejectForLackOfQuorum(PendingStart start) {
+        start.unacknowledged().forEach((spec) -> start.fail(this.quorums.noQuorumError(spec.key())));
         complete(start);
     }
 
@@ -117,10 +117,10 @@ final class StartRequests {
         }
     }
 
-    private boolean refuseExisting(PendingStart start) {
+    private boolean rejectExisting(PendingStart start) {
         boolean refused = false;
-        for (ChildSpec spec : start.unanswered()) {
-            ChildRecord row = this.registry.view().row(spec.key());
+        for (ChildSpec spec : start.unacknowledged()) {
+            ChildRecord row = this.registry.view().get(spec.key());
             if (row != null && !row.isRemoved()) {
                 start.fail(new ChildError.AlreadyExists(spec.key(), row.claims()));
                 refused = true;
@@ -142,7 +142,7 @@ final class StartRequests {
                 start.fail(this.strategies.noOwner(spec.key()));
             }
             else {
-                start.ask(spec.key(), owning);
+                start.setOwners(spec.key(), owning);
                 byOwner.computeIfAbsent(owning.getFirst(), (owner) -> new ArrayList<>()).add(spec);
             }
         }
@@ -150,14 +150,14 @@ final class StartRequests {
     }
 
     private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
-        String here = this.member.directory().self().node();
+        String here = this.member.membership().self().node();
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
             this.member.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
                     start.call().awaitBuilt(), start.call().unlessStopped()));
         }
     }
 
-    void receive(Message.StartAnswer answer) {
+    void receive(Message.StartResponse answer) {
         PendingStart start = this.pending.get(answer.request());
         if (start == null) {
             return;
@@ -165,9 +165,9 @@ final class StartRequests {
         answer.started().forEach((key, claim) -> {
             ChildSpec spec = start.awaited(key);
             if (spec != null) {
-                remember(spec, claim, answer.request());
+                addToView(spec, claim, answer.request());
                 start.lacksReplicas(key, List.of(claim));
-                look(start, key);
+                checkReplicas(start, key);
             }
         });
         answer.errors().forEach(start::fail);
@@ -179,15 +179,15 @@ final class StartRequests {
      * broadcast is delayed and all members that have the record die. Version 0 ensures
      * that any real record replaces this one.
      */
-    private void remember(ChildSpec spec, Claim claim, long request) {
-        this.registry.learn(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
+    private void addToView(ChildSpec spec, Claim claim, long request) {
+        this.registry.apply(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
     }
 
     /** Check the replicas of a child whose record may have changed. */
-    void rowChanged(ChildKey key) {
-        PendingStart start = this.growing.get(key);
+    void recordChanged(ChildKey key) {
+        PendingStart start = this.awaitingReplicas.get(key);
         if (start != null) {
-            look(start, key);
+            checkReplicas(start, key);
             completeIfDone(start);
         }
     }
@@ -196,18 +196,18 @@ final class StartRequests {
      * Keep waiting for a child only if it lacks replicas and is still registered under
      * this request.
      */
-    private void look(PendingStart start, ChildKey key) {
-        ChildRecord row = this.registry.view().row(key);
+    private void checkReplicas(PendingStart start, ChildKey key) {
+        ChildRecord row = this.registry.view().get(key);
         boolean runs = row != null && !row.isRemoved() && row.startId() == start.call().request();
         if (row != null && runs && start.lacksReplicas(key, this.roles.live(row))) {
-            PendingStart former = this.growing.put(key, start);
+            PendingStart former = this.awaitingReplicas.put(key, start);
             if (former != null && former != start) {
                 former.close(key);
                 completeIfDone(former);
             }
         }
         else {
-            this.growing.remove(key, start);
+            this.awaitingReplicas.remove(key, start);
             start.close(key);
         }
     }
@@ -221,8 +221,8 @@ final class StartRequests {
         if (start == null || this.quorums.isMissing()) {
             return;
         }
-        for (ChildSpec spec : start.growing()) {
-            ChildRecord row = this.registry.view().row(spec.key());
+        for (ChildSpec spec : start.awaitingReplicas()) {
+            ChildRecord row = this.registry.view().get(spec.key());
             if (row != null && !this.registry.calls().isBusy(spec.key())) {
                 this.member.outbox().publish(row);
                 this.registry.calls().add(RegistryCommand.read(spec.key()));
@@ -233,11 +233,11 @@ final class StartRequests {
     /** Resend the requests whose recipient has left to the new owners. */
     void membersChanged() {
         for (PendingStart start : List.copyOf(this.pending.values())) {
-            route(start, start.unanswered().stream().filter((spec) -> {
-                Member asked = start.asked(spec.key());
-                return asked == null || !this.member.directory().isHere(asked.id());
+            route(start, start.unacknowledged().stream().filter((spec) -> {
+                Member asked = start.recipient(spec.key());
+                return asked == null || !this.member.membership().isPresent(asked.id());
             }).toList());
-            expectReplicas(start, start.growing());
+            expectReplicas(start, start.awaitingReplicas());
             completeIfDone(start);
         }
     }
@@ -247,7 +247,7 @@ final class StartRequests {
         if (owners != null) {
             specs.forEach((spec) -> {
                 start.expect(spec.key(), owners.getOrDefault(spec.key(), List.of()));
-                look(start, spec.key());
+                checkReplicas(start, spec.key());
             });
         }
     }
@@ -255,14 +255,14 @@ final class StartRequests {
     private void expire(long request) {
         PendingStart start = this.pending.get(request);
         if (start != null) {
-            start.growing().forEach((spec) -> this.growing.remove(spec.key(), start));
+            start.awaitingReplicas().forEach((spec) -> this.awaitingReplicas.remove(spec.key(), start));
             start.expire();
             completeIfDone(start);
         }
     }
 
     private void completeIfDone(PendingStart start) {
-        if (start.isOver() && this.pending.remove(start.call().request()) != null) {
+        if (start.isComplete() && this.pending.remove(start.call().request()) != null) {
             complete(start);
         }
     }
@@ -271,7 +271,7 @@ final class StartRequests {
         // A start that never undoes a stop is harmless at any time, whereas withdrawing
         // it would count as a stop.
         if (!start.call().unlessStopped()) {
-            this.late.add(start.call().request(), start.doubtful());
+            this.lateStarts.add(start.call().request(), start.inDoubt());
         }
         this.member.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
     }

@@ -100,19 +100,19 @@ final class StopRequests {
         private List<MemberId> before = List.of();
 
         /** Whether a removal may have been executed without a response. */
-        private boolean doubtful;
+        private boolean inDoubt;
 
         private Instant removedAt = Instant.MIN;
 
         /** When this member first observed that the child had no holder. */
-        private @Nullable Instant overAt;
+        private @Nullable Instant endedAt;
 
         Stop(Pending call) {
             this.call = call;
         }
 
         /** Bind this stop to the record's start, unless it is already bound to one. */
-        void means(@Nullable ChildRecord row) {
+        void bindTo(@Nullable ChildRecord row) {
             if (this.startId == null && row != null) {
                 this.startId = row.startId();
                 this.before = holders(row);
@@ -123,8 +123,8 @@ final class StopRequests {
 
     void begin(CoordinatorInput.Stop call) {
         Pending pending = new Pending(call, this.member.nowAsRemoval());
-        if (this.quorum.quorums().isMissing()) {
-            call.keys().forEach((key) -> pending.errors.add(this.quorum.quorums().refusal(key)));
+        if (this.quorum.status().isMissing()) {
+            call.keys().forEach((key) -> pending.errors.add(this.quorum.status().noQuorumError(key)));
             complete(pending);
             return;
         }
@@ -132,12 +132,12 @@ final class StopRequests {
         // Extend the timeout by the longest grace period of the children.
         Duration longestGrace = Duration.ZERO;
         for (ChildKey key : call.keys()) {
-            ChildRecord row = this.view.row(key);
+            ChildRecord row = this.view.get(key);
             if (row != null && row.spec().shutdown().compareTo(longestGrace) > 0) {
                 longestGrace = row.spec().shutdown();
             }
             Stop stop = new Stop(pending);
-            stop.means(row);
+            stop.bindTo(row);
             pending.open.put(key, stop);
             this.byKey.computeIfAbsent(key, (k) -> new ArrayList<>(1)).add(stop);
             this.member.work().soon(key);
@@ -155,12 +155,12 @@ final class StopRequests {
      * Advance the stops of a child.
      * @return whether a registry command was issued
      */
-    boolean settle(ChildKey key, @Nullable ChildRecord row) {
+    boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         List<Stop> stops = this.byKey.get(key);
         if (stops == null) {
             return false;
         }
-        stops.forEach(this::doubt);
+        stops.forEach(this::repeatIfQuorumWasLost);
         Stop next = stops.stream().filter((stop) -> stop.holders == null).findFirst().orElse(null);
         if (next != null) {
             this.calls.add(removal(next, key, row));
@@ -168,7 +168,7 @@ final class StopRequests {
         }
         List.copyOf(stops)
             .stream()
-            .filter((stop) -> isOver(stop, row) && isConfirmed(key, stop))
+            .filter((stop) -> hasEnded(stop, row) && isConfirmed(key, stop))
             .forEach((stop) -> stopped(key, stop));
         return false;
     }
@@ -178,7 +178,7 @@ final class StopRequests {
      * the child may be started again before the command is executed or retried.
      */
     private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
-        stop.means(row);
+        stop.bindTo(row);
         return (stop.startId == null) ? new RegistryCommand.Remove(key, stop.call.begunAt)
                 : new RegistryCommand.Withdraw(key, stop.startId, stop.call.begunAt);
     }
@@ -191,11 +191,11 @@ final class StopRequests {
      * Repeat a removal that was executed before or during a loss of quorum. It may have
      * been written on a side of a partition whose records were discarded in the merge.
      */
-    private void doubt(Stop stop) {
+    private void repeatIfQuorumWasLost(Stop stop) {
         if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
             stop.holders = null;
-            stop.doubtful = true;
-            stop.overAt = null;
+            stop.inDoubt = true;
+            stop.endedAt = null;
         }
     }
 
@@ -208,10 +208,10 @@ final class StopRequests {
         if (!this.quorum.voting().isRequired()) {
             return true;
         }
-        Instant overAt = stop.overAt;
+        Instant overAt = stop.endedAt;
         if (overAt == null) {
-            stop.overAt = this.member.now();
-            this.quorum.lease().askSoon();
+            stop.endedAt = this.member.now();
+            this.quorum.lease().renewSoon();
         }
         else if (!this.quorum.lease().confirmedAt().isBefore(overAt)) {
             return true;
@@ -227,9 +227,9 @@ final class StopRequests {
     }
 
     /** Return whether the removed child has no holder left, or has been started again. */
-    private boolean isOver(Stop stop, @Nullable ChildRecord row) {
+    private boolean hasEnded(Stop stop, @Nullable ChildRecord row) {
         return row == null || !Objects.equals(row.startId(), stop.startId)
-                || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isGone(claim.member()));
+                || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isDown(claim.member()));
     }
 
     /** Fail a stop because the child does not exist or was already stopped. */
@@ -244,25 +244,26 @@ final class StopRequests {
     }
 
     /** Advance the waiting stops if the executed command was a removal. */
-    void answered(RegistryCommand command, @Nullable ChildRecord row) {
+    void onResponse(RegistryCommand command, @Nullable ChildRecord row) {
         switch (command) {
-            case RegistryCommand.Remove remove -> answered(remove.key(), remove.now(), null, row);
-            case RegistryCommand.Withdraw withdraw -> answered(withdraw.key(), withdraw.now(), withdraw.startId(), row);
+            case RegistryCommand.Remove remove -> onResponse(remove.key(), remove.now(), null, row);
+            case RegistryCommand.Withdraw withdraw ->
+                onResponse(withdraw.key(), withdraw.now(), withdraw.startId(), row);
             default -> {
                 // Other commands do not affect stops.
             }
         }
     }
 
-    private void answered(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
-        ChildRecord known = this.view.row(key);
+    private void onResponse(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
+        ChildRecord known = this.view.get(key);
         if (row == null && known != null && !known.isSettled()) {
             return;
         }
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
             if (row != null && !row.isRemoved() && startId != null && startId != row.startId()) {
                 if (startId.equals(stop.startId)) {
-                    startedAnew(key, stop);
+                    onStartedAgain(key, stop);
                 }
             }
             else if (row != null && (row.removedAt() == now || !row.claims().isEmpty())) {
@@ -281,11 +282,11 @@ final class StopRequests {
      * unconfirmed removal by this stop may have ended that start, the stop is complete.
      * Otherwise the view was outdated, and the child must still be stopped.
      */
-    private void startedAnew(ChildKey key, Stop stop) {
-        if (stop.doubtful && stop.before.isEmpty()) {
+    private void onStartedAgain(ChildKey key, Stop stop) {
+        if (stop.inDoubt && stop.before.isEmpty()) {
             notFound(key, stop);
         }
-        else if (stop.doubtful) {
+        else if (stop.inDoubt) {
             stop.holders = stop.before;
             stopped(key, stop);
         }
@@ -295,17 +296,17 @@ final class StopRequests {
     }
 
     /** Record that the outcome of a command is unknown, if it was a removal. */
-    void unanswered(RegistryCommand command) {
+    void onNoResponse(RegistryCommand command) {
         if (command instanceof RegistryCommand.Remove || command instanceof RegistryCommand.Withdraw) {
             this.byKey.getOrDefault(command.key(), List.of())
                 .stream()
                 .filter((stop) -> stop.holders == null)
-                .forEach((stop) -> stop.doubtful = true);
+                .forEach((stop) -> stop.inDoubt = true);
         }
     }
 
     /** Fail the stops whose removal the durable store has rejected. The child remains. */
-    void refused(ChildKey key, String reason) {
+    void onRejected(ChildKey key, String reason) {
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
             if (stop.holders == null) {
                 stop.call.errors.add(new ChildError.NotStored(key, reason));

@@ -66,17 +66,17 @@ final class StrategyCalls {
 
     /** Return the number of replicas of each child, or 1 if the strategy fails. */
     int copies() {
-        int members = this.member.directory().members().size();
-        return Math.max(1, this.redundancyGuard.ask(() -> this.owners.get().redundancy().copies(members), 1));
+        int members = this.member.membership().members().size();
+        return Math.max(1, this.redundancyGuard.invoke(() -> this.owners.get().redundancy().copies(members), 1));
     }
 
     Role role(int owner) {
-        return this.redundancyGuard.ask(() -> this.owners.get().redundancy().role(owner), Role.ACTIVE);
+        return this.redundancyGuard.invoke(() -> this.owners.get().redundancy().role(owner), Role.ACTIVE);
     }
 
     /** Return whether at most one replica may be active; true if the strategy fails. */
     boolean hasOneActive() {
-        return this.redundancyGuard.ask(() -> this.owners.get().redundancy().hasOneActive(), true);
+        return this.redundancyGuard.invoke(() -> this.owners.get().redundancy().hasOneActive(), true);
     }
 
     /**
@@ -85,20 +85,20 @@ final class StrategyCalls {
      * owner.
      */
     @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs) {
-        return owners(specs, placements(this.member.directory().up()));
+        return owners(specs, placements(this.member.membership().up()));
     }
 
     /** Return the owners that the children would have without this member. */
     @Nullable Map<ChildKey, List<Member>> ownersBesideThis(Collection<ChildSpec> specs) {
         MemberId self = this.member.self();
-        return owners(specs,
-                placements(this.member.directory().up().stream().filter((other) -> !other.id().equals(self)).toList()));
+        return owners(specs, placements(
+                this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList()));
     }
 
     /** Return the error for a child that has no owner. */
     ChildError noOwner(ChildKey key) {
         return new ChildError.Refused(key,
-                this.member.directory().up().isEmpty() ? "no member currently accepts children; retry when one is up"
+                this.member.membership().up().isEmpty() ? "no member currently accepts children; retry when one is up"
                         : "the distribution strategy selected no member for it");
     }
 
@@ -114,7 +114,7 @@ final class StrategyCalls {
     }
 
     private @Nullable Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
-        return this.distributionGuard.ask(() -> known(this.owners.get().distribution().owners(specs, context),
+        return this.distributionGuard.invoke(() -> known(this.owners.get().distribution().owners(specs, context),
                 context.members(), context.copies()));
     }
 
@@ -122,18 +122,18 @@ final class StrategyCalls {
      * Return whether the member that receives a start request runs the child, if it can.
      */
     boolean trustsCaller() {
-        return this.distributionGuard.ask(() -> this.owners.get().distribution().trustsCaller(), false);
+        return this.distributionGuard.invoke(() -> this.owners.get().distribution().trustsCaller(), false);
     }
 
     /** Return whether ownership depends on the load of the members. */
-    boolean heedsLoad() {
-        return this.distributionGuard.ask(() -> this.owners.get().distribution().loadSampling() != null, false);
+    boolean usesLoad() {
+        return this.distributionGuard.invoke(() -> this.owners.get().distribution().loadSampling() != null, false);
     }
 
     /** Return the children to reject and the reasons; none if the strategy fails. */
     Map<ChildKey, String> refusals(Collection<ChildSpec> specs) {
-        DistributionContext context = placements(this.member.directory().up());
-        return this.distributionGuard.ask(() -> this.owners.get().distribution().refusals(specs, context), Map.of());
+        DistributionContext context = placements(this.member.membership().up());
+        return this.distributionGuard.invoke(() -> this.owners.get().distribution().refusals(specs, context), Map.of());
     }
 
     private static Map<ChildKey, List<Member>> known(Map<ChildKey, List<Member>> owners, List<Member> members,
@@ -164,7 +164,7 @@ final class StrategyCalls {
         if (waiting == 0) {
             return 0;
         }
-        int admitted = this.migrationGuard.ask(
+        int admitted = this.migrationGuard.invoke(
                 () -> leaving ? this.migration.admitLeaving(moving, waiting) : this.migration.admit(moving, waiting),
                 0);
         return Math.clamp(admitted, 0, waiting);
@@ -172,12 +172,12 @@ final class StrategyCalls {
 
     /** Return whether children move by hot swap; false if the strategy fails. */
     boolean isHot() {
-        return this.migrationGuard.ask(this.migration::isHot, false);
+        return this.migrationGuard.invoke(this.migration::isHot, false);
     }
 
     /** Return whether a hot swap hands over the child's state. */
     boolean handsOver() {
-        return this.migrationGuard.ask(this.migration::handsOver, false);
+        return this.migrationGuard.invoke(this.migration::handsOver, false);
     }
 
     /** Return how long the old instance of a child may run beside the new one. */
@@ -197,7 +197,7 @@ final class StrategyCalls {
 
     /** Return how long a child may defer its move; zero if the strategy fails. */
     Duration maxDeferTime() {
-        return this.migrationGuard.ask(this.migration::maxDeferTime, Duration.ZERO);
+        return this.migrationGuard.invoke(this.migration::maxDeferTime, Duration.ZERO);
     }
 
     /** The current placement of children, as exposed to the distribution strategy. */
@@ -206,7 +206,7 @@ final class StrategyCalls {
 
         @Override
         public List<MemberId> holders(ChildKey key) {
-            ChildRecord row = this.view.row(key);
+            ChildRecord row = this.view.get(key);
             return (row == null || row.isRemoved()) ? List.of() : row.claims().stream().map(Claim::member).toList();
         }
 

@@ -15,7 +15,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Placement;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.protocol.StoredRow;
+import io.processhub.internal.protocol.DurableRecords;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -77,8 +77,8 @@ public record ChildColumns(String hubId) {
         statement.setLong(10, row.removedAt());
     }
 
-    /** Set the parameters of the {@link #forget} statement. */
-    public void setForgotten(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
+    /** Set the parameters of the {@link #deleteStatement} statement. */
+    public void setDeleteParameters(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
         statement.setString(1, this.hubId);
         statement.setInt(2, bucket);
         statement.setString(3, row.key().value());
@@ -88,7 +88,7 @@ public record ChildColumns(String hubId) {
     }
 
     /** Return the statement that deletes a row unless a newer row has replaced it. */
-    public static String forget(String table) {
+    public static String deleteStatement(String table) {
         return "delete from " + table
                 + " where hub_id = ? and bucket = ? and child_key = ? and (epoch < ? or epoch = ? and version <= ?)";
     }
@@ -99,7 +99,7 @@ public record ChildColumns(String hubId) {
         ChildSpec spec = new ChildSpec(ChildKey.of(row.getString("child_key")), row.getString("child_type"),
                 (args != null) ? new Json(args) : null, options.tags, options.metadata, options.restart,
                 options.shutdown, options.placement);
-        return StoredRow.recovered(spec, row.getLong("epoch"), row.getLong("version"), row.getLong("start_id"),
+        return DurableRecords.recovered(spec, row.getLong("epoch"), row.getLong("version"), row.getLong("start_id"),
                 row.getLong("removed_at"), (options.revision != null) ? options.revision : 0);
     }
 

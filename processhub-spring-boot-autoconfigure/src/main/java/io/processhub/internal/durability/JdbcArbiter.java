@@ -48,7 +48,7 @@ public final class JdbcArbiter implements Arbiter {
 
     private final Duration limit;
 
-    private final AtomicReference<@Nullable Connection> kept = new AtomicReference<>();
+    private final AtomicReference<@Nullable Connection> cachedConnection = new AtomicReference<>();
 
     private volatile @Nullable Dialect dialect;
 
@@ -65,11 +65,11 @@ public final class JdbcArbiter implements Arbiter {
     }
 
     @Override
-    public CompletionStage<@Nullable ArbiterRecord> ask(Effect.AskArbiter question) {
+    public CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question) {
         CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
         Thread.ofVirtual().name("processhub-arbiter-" + this.hubId).start(() -> {
             try {
-                answer.complete(inTime(question));
+                answer.complete(executeWithTimeout(question));
             }
             catch (SQLException | RuntimeException | Error ex) {
                 answer.completeExceptionally(ex);
@@ -82,7 +82,7 @@ public final class JdbcArbiter implements Arbiter {
      * Execute a request with a timeout. It runs on a separate thread, so that a hung
      * database blocks only that thread and its connection.
      */
-    private @Nullable ArbiterRecord inTime(Effect.AskArbiter question) throws SQLException {
+    private @Nullable ArbiterRecord executeWithTimeout(Effect.CallArbiter question) throws SQLException {
         AtomicReference<@Nullable Connection> used = new AtomicReference<>();
         CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
         Thread.ofVirtual().name("processhub-ruling-" + this.hubId).start(() -> {
@@ -127,15 +127,15 @@ public final class JdbcArbiter implements Arbiter {
      * cached again if the request succeeds in time. Otherwise it is closed, however late,
      * so that abandoned connections do not exhaust a database that has just recovered.
      */
-    private @Nullable ArbiterRecord decide(Effect.AskArbiter question, AtomicReference<@Nullable Connection> used)
+    private @Nullable ArbiterRecord decide(Effect.CallArbiter question, AtomicReference<@Nullable Connection> used)
             throws SQLException {
-        Connection known = this.kept.getAndSet(null);
+        Connection known = this.cachedConnection.getAndSet(null);
         Connection connection = (known != null) ? known : this.database.getConnection();
         used.set(connection);
         boolean good = false;
         try {
             ArbiterRecord ruling = decide(question, connection);
-            good = used.compareAndSet(connection, null) && this.kept.compareAndSet(null, connection);
+            good = used.compareAndSet(connection, null) && this.cachedConnection.compareAndSet(null, connection);
             return ruling;
         }
         finally {
@@ -154,7 +154,7 @@ public final class JdbcArbiter implements Arbiter {
         }
     }
 
-    private @Nullable ArbiterRecord decide(Effect.AskArbiter question, Connection connection) throws SQLException {
+    private @Nullable ArbiterRecord decide(Effect.CallArbiter question, Connection connection) throws SQLException {
         connection.setAutoCommit(true);
         String now = dialect(connection).millis();
         VoterSet next = question.next();
@@ -186,7 +186,7 @@ public final class JdbcArbiter implements Arbiter {
      * Confirm the record. The timestamp changes even if the database's clock has stepped
      * back to the stored value.
      */
-    private void confirm(Connection connection, Effect.AskArbiter question, String now) throws SQLException {
+    private void confirm(Connection connection, Effect.CallArbiter question, String now) throws SQLException {
         try (PreparedStatement statement = connection
             .prepareStatement("update " + this.table + " set seen = ?, confirmed_at = case when confirmed_at = " + now
                     + " then confirmed_at + 1 else " + now + " end where hub_id = ? and ruling = ?")) {
@@ -197,11 +197,11 @@ public final class JdbcArbiter implements Arbiter {
         }
     }
 
-    private static int timeoutMillis(Effect.AskArbiter question) {
+    private static int timeoutMillis(Effect.CallArbiter question) {
         return Math.toIntExact(question.timeout().toMillis());
     }
 
-    private void insert(Connection connection, Effect.AskArbiter question, VoterSet next, String now)
+    private void insert(Connection connection, Effect.CallArbiter question, VoterSet next, String now)
             throws SQLException {
         try (PreparedStatement statement = connection
             .prepareStatement("insert into " + this.table + " (seen, ruling, voters, epoch_floor, hub_id, confirmed_at)"
@@ -222,7 +222,7 @@ public final class JdbcArbiter implements Arbiter {
                 || String.valueOf(failure.getSQLState()).startsWith("23");
     }
 
-    private void replace(Connection connection, Effect.AskArbiter question, VoterSet next, String now)
+    private void replace(Connection connection, Effect.CallArbiter question, VoterSet next, String now)
             throws SQLException {
         Instant confirmedAt = question.confirmedAt();
         try (PreparedStatement statement = connection.prepareStatement("update " + this.table
@@ -237,7 +237,7 @@ public final class JdbcArbiter implements Arbiter {
         }
     }
 
-    private void set(PreparedStatement statement, Effect.AskArbiter question, VoterSet next) throws SQLException {
+    private void set(PreparedStatement statement, Effect.CallArbiter question, VoterSet next) throws SQLException {
         statement.setInt(1, -timeoutMillis(question));
         statement.setLong(2, next.term().ballot());
         statement.setString(3, text(next));
@@ -255,7 +255,7 @@ public final class JdbcArbiter implements Arbiter {
                     return null;
                 }
                 int seen = row.getInt(4);
-                return new ArbiterRecord(VoterSet.ruled(row.getLong(1), voters(row.getString(2)), row.getLong(3)),
+                return new ArbiterRecord(VoterSet.arbitrated(row.getLong(1), voters(row.getString(2)), row.getLong(3)),
                         seen > 0, Instant.ofEpochMilli(row.getLong(5)), Instant.ofEpochMilli(row.getLong(6)),
                         Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)));
             }
@@ -271,7 +271,7 @@ public final class JdbcArbiter implements Arbiter {
         electorate.voters()
             .forEach((address, letIn) -> text.append(letIn.ballot())
                 .append(' ')
-                .append(electorate.letIn().get(address))
+                .append(electorate.admitted().get(address))
                 .append('\n'));
         return text.toString();
     }
@@ -289,7 +289,7 @@ public final class JdbcArbiter implements Arbiter {
 
     @Override
     public void release() {
-        Connection connection = this.kept.getAndSet(null);
+        Connection connection = this.cachedConnection.getAndSet(null);
         if (connection != null) {
             close(connection);
         }

@@ -39,7 +39,7 @@ public final class TimedTransactions {
 
     private static final Logger log = EscapingLogger.of(TimedTransactions.class);
 
-    private static final String REFUSAL = "The processhub.durability database operation failed: ";
+    private static final String FAILURE_PREFIX = "The processhub.durability database operation failed: ";
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -211,7 +211,7 @@ public final class TimedTransactions {
         if (stage == Stage.COMMITTING) {
             return unknown(reason);
         }
-        return isOutage(cause) ? outage(reason) : new NotStoredException(REFUSAL + reason);
+        return isOutage(cause) ? outage(reason) : new NotStoredException(FAILURE_PREFIX + reason);
     }
 
     /** Return whether the next call would probably fail too. */
@@ -221,7 +221,7 @@ public final class TimedTransactions {
     }
 
     private NotStoredException outage(String reason) {
-        String text = REFUSAL + reason;
+        String text = FAILURE_PREFIX + reason;
         this.outage = new Outage(text, System.nanoTime() + PAUSE.toNanos());
         return new NotStoredException(text);
     }

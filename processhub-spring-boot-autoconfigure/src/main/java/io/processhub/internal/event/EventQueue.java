@@ -20,7 +20,7 @@ final class EventQueue implements AutoCloseable {
     private static final Logger log = EscapingLogger.of(EventQueue.class);
 
     /** About 20 MB of events. */
-    private static final int MOST_WAITING = 50_000;
+    private static final int CAPACITY = 50_000;
 
     private static final long LAST_EVENTS_SECONDS = 1;
 
@@ -30,11 +30,11 @@ final class EventQueue implements AutoCloseable {
 
     private final ThreadPoolExecutor executor;
 
-    private final AtomicLong left = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
 
     /** Create a queue, named after its subscribers in thread names and log messages. */
     EventQueue(String name) {
-        this(name, MOST_WAITING, Duration.ofSeconds(10));
+        this(name, CAPACITY, Duration.ofSeconds(10));
     }
 
     EventQueue(String name, int most, Duration blockedAfter) {
@@ -53,13 +53,13 @@ final class EventQueue implements AutoCloseable {
             if (this.executor.isShutdown()) {
                 log.debug("The hub has shut down; dropping an event for its {}", this.name);
             }
-            else if (this.left.getAndIncrement() == 0) {
+            else if (this.dropped.getAndIncrement() == 0) {
                 log.warn("The {} are too slow: {} events are queued, and further events are dropped", this.name,
                         this.executor.getQueue().size());
             }
             return;
         }
-        long missed = (this.left.get() > 0) ? this.left.getAndSet(0) : 0;
+        long missed = (this.dropped.get() > 0) ? this.dropped.getAndSet(0) : 0;
         if (missed > 0) {
             log.warn("The {} have missed {} events", this.name, missed);
         }

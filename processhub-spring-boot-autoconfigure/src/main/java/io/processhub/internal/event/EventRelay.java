@@ -28,9 +28,9 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     private static final Logger log = EscapingLogger.of(EventRelay.class);
 
     /** The high-volume events, which occur on every change of any child. */
-    private static final Set<Class<? extends ProcessHubEvent>> NUMEROUS = Set.of(ProcessHubEvent.RegistryInserted.class,
-            ProcessHubEvent.RegistryRemoved.class, ProcessHubEvent.ChildMoved.class,
-            ProcessHubEvent.ClaimsChanging.class);
+    private static final Set<Class<? extends ProcessHubEvent>> HIGH_VOLUME = Set.of(
+            ProcessHubEvent.RegistryInserted.class, ProcessHubEvent.RegistryRemoved.class,
+            ProcessHubEvent.ChildMoved.class, ProcessHubEvent.ClaimsChanging.class);
 
     private final ApplicationContext context;
 
@@ -59,7 +59,7 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
 
     @Override
     public void afterSingletonsInstantiated() {
-        this.unwanted = NUMEROUS.stream()
+        this.unwanted = HIGH_VOLUME.stream()
             .filter((kind) -> !hasListener(this.context, kind))
             .collect(Collectors.toUnmodifiableSet());
     }

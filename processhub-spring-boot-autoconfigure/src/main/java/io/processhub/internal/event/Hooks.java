@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
     /** How long a hook may run before it is interrupted and the others continue. */
-    public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(5);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger log = EscapingLogger.of(Hooks.class);
 
@@ -95,11 +95,11 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public void accept(ProcessHubEvent event) {
         if (wants(event.getClass())) {
-            this.events.add(() -> tell(event));
+            this.events.add(() -> dispatch(event));
         }
     }
 
-    private void tell(ProcessHubEvent event) {
+    private void dispatch(ProcessHubEvent event) {
         try {
             for (Registration<?> entry : this.registrations) {
                 entry.deliver(event, this.limit);

@@ -56,7 +56,7 @@ public final class HazelcastMember {
 
     private static HazelcastInstance start(Config config, StartupWait wait) {
         try {
-            return MemberLauncher.start(config, new MemberContext(config), null);
+            return MemberLauncher.start(config, new MemberCustomizer(config), null);
         }
         catch (HazelcastException ex) {
             if (ex.getCause() instanceof BindException bind && !isForeignAddress(bind)) {
@@ -68,11 +68,11 @@ public final class HazelcastMember {
             if (wait.isInterrupted()) {
                 throw new IllegalStateException("Interrupted while waiting to join the cluster", ex);
             }
-            throw notTaken(ex);
+            throw joinFailure(ex);
         }
     }
 
-    private static HubStartException notTaken(IllegalStateException cause) {
+    private static HubStartException joinFailure(IllegalStateException cause) {
         return new HubStartException(
                 "This member failed to join the cluster. It runs Hazelcast " + HazelcastInternals.version() + ": "
                         + cause.getMessage() + ".",

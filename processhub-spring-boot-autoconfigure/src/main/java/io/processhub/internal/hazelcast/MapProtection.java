@@ -25,7 +25,7 @@ public final class MapProtection {
      * writes, regardless of the cluster size. Waits slightly longer than one heartbeat at
      * most, and not at all if the cluster is too small or the map is not protected.
      */
-    public static void awaitFirstLook(HazelcastInstance hazelcast, String hubId, MapQuorum quorum)
+    public static void awaitFirstEvaluation(HazelcastInstance hazelcast, String hubId, MapQuorum quorum)
             throws InterruptedException {
         String name = HazelcastConfigs.registryName(hubId);
         if (!hazelcast.getConfig().getSplitBrainProtectionConfigs().containsKey(name)) {

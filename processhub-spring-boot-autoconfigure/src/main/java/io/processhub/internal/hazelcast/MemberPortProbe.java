@@ -28,7 +28,7 @@ final class MemberPortProbe extends MembershipAdapter {
 
     private static final Logger log = EscapingLogger.of(MemberPortProbe.class);
 
-    private static final byte[] WORD = "HZC".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PROTOCOL_HEADER = "HZC".getBytes(StandardCharsets.US_ASCII);
 
     private static final int CONNECT_MILLIS = 2_000;
 
@@ -36,37 +36,37 @@ final class MemberPortProbe extends MembershipAdapter {
      * On a busy machine, a starting member may listen for several seconds before it
      * responds.
      */
-    private static final int ANSWER_MILLIS = 5_000;
+    private static final int RESPONSE_MILLIS = 5_000;
 
     /**
      * The timeout for addresses that failed before. It allows for one retransmitted
      * packet.
      */
-    private static final int AGAIN_MILLIS = 1_500;
+    private static final int RETRY_MILLIS = 1_500;
 
-    private enum Who {
+    private enum ProbeResult {
 
         MEMBER, NOBODY, STRANGER, SILENT
 
     }
 
-    private final int answerMillis;
+    private final int responseMillis;
 
-    private final Set<Address> strangers = ConcurrentHashMap.newKeySet();
+    private final Set<Address> unresponsive = ConcurrentHashMap.newKeySet();
 
     MemberPortProbe() {
-        this(ANSWER_MILLIS);
+        this(RESPONSE_MILLIS);
     }
 
     /** Create a probe with the given response timeout. */
-    MemberPortProbe(int answerMillis) {
-        this.answerMillis = answerMillis;
+    MemberPortProbe(int responseMillis) {
+        this.responseMillis = responseMillis;
     }
 
     /** Suppress the warning for a member whose removal has already been logged. */
     @Override
     public void memberRemoved(MembershipEvent event) {
-        this.strangers.add(event.getMember().getAddress());
+        this.unresponsive.add(event.getMember().getAddress());
     }
 
     /**
@@ -75,20 +75,20 @@ final class MemberPortProbe extends MembershipAdapter {
      * @param patience how long to keep probing if no member responds but some port is
      * silent, because that port may belong to the only other member, which is paused
      */
-    Collection<Address> withoutStrangers(Collection<Address> addresses, Duration patience) {
+    Collection<Address> candidates(Collection<Address> addresses, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
-        Map<Address, Who> found = ask(addresses);
-        while (found.containsValue(Who.SILENT) && !found.containsValue(Who.MEMBER) && System.nanoTime() - end < 0
-                && !Thread.currentThread().isInterrupted()) {
-            found = ask(addresses);
+        Map<Address, ProbeResult> found = probe(addresses);
+        while (found.containsValue(ProbeResult.SILENT) && !found.containsValue(ProbeResult.MEMBER)
+                && System.nanoTime() - end < 0 && !Thread.currentThread().isInterrupted()) {
+            found = probe(addresses);
         }
         Set<Address> others = new HashSet<>();
         found.forEach((address, who) -> {
-            if (who == Who.MEMBER || who == Who.NOBODY) {
-                this.strangers.remove(address);
+            if (who == ProbeResult.MEMBER || who == ProbeResult.NOBODY) {
+                this.unresponsive.remove(address);
                 others.add(address);
             }
-            else if (this.strangers.add(address)) {
+            else if (this.unresponsive.add(address)) {
                 Thread.ofVirtual().name("processhub-greeting").start(() -> warnOf(address, who));
             }
         });
@@ -99,8 +99,8 @@ final class MemberPortProbe extends MembershipAdapter {
      * Probe a silent port again first, because a starting member on a busy machine may
      * need twice the timeout.
      */
-    private void warnOf(Address address, Who who) {
-        if (who == Who.STRANGER || ask(address, CONNECT_MILLIS, this.answerMillis) != Who.MEMBER) {
+    private void warnOf(Address address, ProbeResult who) {
+        if (who == ProbeResult.STRANGER || probe(address, CONNECT_MILLIS, this.responseMillis) != ProbeResult.MEMBER) {
             log.warn(
                     "No member responds on port {} of {}. The port belongs to another program or to a paused member, or"
                             + " the machine is unreachable. Continuing without it.",
@@ -108,10 +108,10 @@ final class MemberPortProbe extends MembershipAdapter {
         }
     }
 
-    private Map<Address, Who> ask(Collection<Address> addresses) {
-        Map<Address, Who> found = new ConcurrentHashMap<>();
+    private Map<Address, ProbeResult> probe(Collection<Address> addresses) {
+        Map<Address, ProbeResult> found = new ConcurrentHashMap<>();
         List<Thread> questions = addresses.stream()
-            .map((address) -> Thread.startVirtualThread(() -> found.put(address, ask(address))))
+            .map((address) -> Thread.startVirtualThread(() -> found.put(address, probe(address))))
             .toList();
         try {
             for (Thread question : questions) {
@@ -125,35 +125,36 @@ final class MemberPortProbe extends MembershipAdapter {
         return Map.copyOf(found);
     }
 
-    private Who ask(Address address) {
-        return this.strangers.contains(address) ? ask(address, AGAIN_MILLIS, AGAIN_MILLIS)
-                : ask(address, CONNECT_MILLIS, this.answerMillis);
+    private ProbeResult probe(Address address) {
+        return this.unresponsive.contains(address) ? probe(address, RETRY_MILLIS, RETRY_MILLIS)
+                : probe(address, CONNECT_MILLIS, this.responseMillis);
     }
 
-    private static Who ask(Address address, int connectMillis, int answerMillis) {
+    private static ProbeResult probe(Address address, int connectMillis, int answerMillis) {
         try (Socket socket = new Socket()) {
             socket.connect(address.getInetSocketAddress(), connectMillis);
-            return greet(socket, answerMillis);
+            return handshake(socket, answerMillis);
         }
         catch (SocketTimeoutException ex) {
-            return Who.STRANGER;
+            return ProbeResult.STRANGER;
         }
         catch (IOException ex) {
-            return Who.NOBODY;
+            return ProbeResult.NOBODY;
         }
     }
 
-    private static Who greet(Socket socket, int millis) {
+    private static ProbeResult handshake(Socket socket, int millis) {
         try {
             socket.setSoTimeout(millis);
-            socket.getOutputStream().write(WORD);
-            return Arrays.equals(socket.getInputStream().readNBytes(WORD.length), WORD) ? Who.MEMBER : Who.STRANGER;
+            socket.getOutputStream().write(PROTOCOL_HEADER);
+            return Arrays.equals(socket.getInputStream().readNBytes(PROTOCOL_HEADER.length), PROTOCOL_HEADER)
+                    ? ProbeResult.MEMBER : ProbeResult.STRANGER;
         }
         catch (SocketTimeoutException ex) {
-            return Who.SILENT;
+            return ProbeResult.SILENT;
         }
         catch (IOException ex) {
-            return Who.STRANGER;
+            return ProbeResult.STRANGER;
         }
     }
 

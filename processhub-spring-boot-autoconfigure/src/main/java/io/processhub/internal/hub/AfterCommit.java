@@ -30,7 +30,7 @@ final class AfterCommit {
      * Run the work after the commit, or immediately if this thread has no transaction.
      * @return the result of the work, which is cancelled on rollback
      */
-    static <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> work) {
+    static <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> work) {
         return HAS_TRANSACTIONS ? Transaction.answer(work) : work.get();
     }
 
@@ -42,7 +42,7 @@ final class AfterCommit {
         /** The thread that runs the transaction, until the transaction completes. */
         private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>(Thread.currentThread());
 
-        private final Answer<T> answer = new Answer<>(this.owner);
+        private final AfterCommitFuture<T> answer = new AfterCommitFuture<>(this.owner);
 
         private Transaction(Supplier<CompletableFuture<T>> work) {
             this.work = work;
@@ -92,17 +92,17 @@ final class AfterCommit {
     }
 
     /** A future that rejects waits inside its own transaction, which would deadlock. */
-    private static final class Answer<T> extends CompletableFuture<T> {
+    private static final class AfterCommitFuture<T> extends CompletableFuture<T> {
 
         private final AtomicReference<@Nullable Thread> owner;
 
-        Answer(AtomicReference<@Nullable Thread> owner) {
+        AfterCommitFuture(AtomicReference<@Nullable Thread> owner) {
             this.owner = owner;
         }
 
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new Answer<>(this.owner);
+            return new AfterCommitFuture<>(this.owner);
         }
 
         private void requireOver() {

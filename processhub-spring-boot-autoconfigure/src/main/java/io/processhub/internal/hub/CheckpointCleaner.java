@@ -25,7 +25,7 @@ final class CheckpointCleaner {
 
     private static final Logger log = EscapingLogger.of(CheckpointCleaner.class);
 
-    private static final int MOST_AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_DELETES = 32;
 
     private final StateStore store;
 
@@ -33,7 +33,7 @@ final class CheckpointCleaner {
 
     private final RegistryView view;
 
-    private final Semaphore permits = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_DELETES);
 
     CheckpointCleaner(StateStore store, ChildTypes types, RegistryView view) {
         this.store = store;
@@ -45,7 +45,7 @@ final class CheckpointCleaner {
      * Delete the checkpoints that the commands made obsolete, without blocking.
      * @param rows the record after each command, in the order of the commands
      */
-    void look(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
+    void cleanUp(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
         Map<ChildKey, Long> stopped = new TreeMap<>();
         for (int i = 0; i < rows.size(); i++) {
             ChildRecord after = rows.get(i);
@@ -55,18 +55,18 @@ final class CheckpointCleaner {
             }
         }
         if (!stopped.isEmpty()) {
-            Threads.virtual("processhub-forget").start(() -> stopped.forEach(this::forget));
+            Threads.virtual("processhub-forget").start(() -> stopped.forEach(this::delete));
         }
     }
 
     private @Nullable ChildRecord purged(RegistryCommand command) {
-        return (command instanceof RegistryCommand.Purge purge && purge.epoch() >= 0) ? this.view.row(purge.key())
+        return (command instanceof RegistryCommand.Purge purge && purge.epoch() >= 0) ? this.view.get(purge.key())
                 : null;
     }
 
-    private void forget(ChildKey key, long epoch) {
+    private void delete(ChildKey key, long epoch) {
         this.permits.acquireUninterruptibly();
-        this.store.forget(key, epoch).whenComplete((forgotten, failure) -> {
+        this.store.delete(key, epoch).whenComplete((forgotten, failure) -> {
             this.permits.release();
             if (failure != null) {
                 log.debug("Failed to delete the checkpoint of stopped child {}", key, failure);

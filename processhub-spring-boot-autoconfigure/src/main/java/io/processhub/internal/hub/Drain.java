@@ -38,13 +38,13 @@ final class Drain {
     private static final Logger log = EscapingLogger.of(Drain.class);
 
     /** How long children may take to stop after the handover has timed out. */
-    private static final Duration LAST_GRACE = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long this member keeps redirecting callers to the children's new members. */
-    private static final Duration LAST_CALLS = Duration.ofSeconds(1);
+    private static final Duration REDIRECT_TIMEOUT = Duration.ofSeconds(1);
 
     /** The maximum number of children listed in a log message. */
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_LISTED = 20;
 
     private final String hubId;
 
@@ -89,7 +89,7 @@ final class Drain {
      * @return whether this call began the drain
      */
     boolean beginsWithExit() {
-        boolean first = this.leaving.isUnderWay() && this.leaving.begin();
+        boolean first = this.leaving.isShuttingDown() && this.leaving.begin();
         if (first) {
             begin();
         }
@@ -113,11 +113,11 @@ final class Drain {
     void report() {
         Set<ChildKey> left = this.threads.alive();
         if (left.isEmpty()) {
-            log.info("Hub {}: Drained this member; {}", this.hubId, whereabouts());
+            log.info("Hub {}: Drained this member; {}", this.hubId, describePlacement());
         }
         else {
             log.warn("Hub {}: Drained this member; {}. It cannot leave until these children have stopped: {}",
-                    this.hubId, whereabouts(), named(left));
+                    this.hubId, describePlacement(), named(left));
         }
     }
 
@@ -135,7 +135,7 @@ final class Drain {
             members.stream()
                 .filter((member) -> !member.id().equals(this.self))
                 .forEach((member) -> cluster.send(member.node(), new Message.Goodbye(this.self)));
-            Polling.await(cluster::isIdle, LAST_CALLS);
+            Polling.await(cluster::isIdle, REDIRECT_TIMEOUT);
         }
     }
 
@@ -158,7 +158,7 @@ final class Drain {
     }
 
     private static String named(Set<ChildKey> keys) {
-        return keys.stream().sorted().limit(MOST_NAMED).toList() + ((keys.size() > MOST_NAMED) ? " and more" : "");
+        return keys.stream().sorted().limit(MAX_LISTED).toList() + ((keys.size() > MAX_LISTED) ? " and more" : "");
     }
 
     /**
@@ -172,11 +172,11 @@ final class Drain {
             reportLeft(timeout);
         }
         this.threads.interruptAll();
-        if (Polling.await(() -> this.threads.alive().isEmpty(), LAST_GRACE)) {
-            Polling.await(this.quiet, LAST_CALLS);
+        if (Polling.await(() -> this.threads.alive().isEmpty(), STOP_TIMEOUT)) {
+            Polling.await(this.quiet, REDIRECT_TIMEOUT);
             log.info("Hub {}: Leaving after {} ms{}", this.hubId,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis(),
-                    done ? "" : ", before all children were handed over; " + whereabouts());
+                    done ? "" : ", before all children were handed over; " + describePlacement());
         }
         else {
             log.warn(
@@ -187,14 +187,14 @@ final class Drain {
     }
 
     /** Describe where the children of this member are now. */
-    private String whereabouts() {
+    private String describePlacement() {
         Map<String, Integer> elsewhere = new TreeMap<>();
         int nowhere = 0;
         // Include children that arrived from other members that are also leaving.
         Set<ChildKey> all = held();
         all.addAll(Objects.requireNonNullElse(this.children.get(), Set.of()));
         for (ChildKey key : all) {
-            ChildRecord row = this.view.row(key);
+            ChildRecord row = this.view.get(key);
             if (row != null && !row.isRemoved()) {
                 Optional<MemberId> holder = row.claims()
                     .stream()

@@ -22,8 +22,8 @@ import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.RefusedRowsException;
 import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -33,7 +33,7 @@ final class EffectExecutor {
     private static final Logger log = EscapingLogger.of(EffectExecutor.class);
 
     /** The maximum number of children listed in a log message. */
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_LISTED = 20;
 
     private final String hubId;
 
@@ -53,18 +53,18 @@ final class EffectExecutor {
 
     private final ChildThreads threads;
 
-    private final CheckpointCleaner forgotten;
+    private final CheckpointCleaner checkpointCleaner;
 
     private final Consumer<CoordinatorInput> signals;
 
     private final FailureLog failures;
 
     /** Consecutive outgoing messages, by destination node. */
-    private final Map<String, List<Message>> mail = new LinkedHashMap<>();
+    private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
     EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
             Requests requests, Runnable drained, Consumer<ProcessHubEvent> events, ChildThreads threads,
-            CheckpointCleaner forgotten, Consumer<CoordinatorInput> signals) {
+            CheckpointCleaner checkpointCleaner, Consumer<CoordinatorInput> signals) {
         this.hubId = hubId;
         this.failures = new FailureLog(hubId, System::nanoTime);
         this.cluster = cluster;
@@ -75,25 +75,25 @@ final class EffectExecutor {
         this.drained = drained;
         this.events = events;
         this.threads = threads;
-        this.forgotten = forgotten;
+        this.checkpointCleaner = checkpointCleaner;
         this.signals = signals;
     }
 
     /** Execute the effects in order, after publishing one event for all their starts. */
-    void performAll(List<Effect> effects) {
-        tellStarts(effects);
+    void executeAll(List<Effect> effects) {
+        publishStarts(effects);
         for (Effect effect : effects) {
             if (!(effect instanceof Effect.Send)) {
-                post();
+                flushMessages();
             }
             try {
-                perform(effect);
+                execute(effect);
             }
             catch (RuntimeException | Error ex) {
                 failed(effect, ex);
             }
         }
-        post();
+        flushMessages();
     }
 
     /**
@@ -102,36 +102,36 @@ final class EffectExecutor {
      * timeout.
      */
     private void failed(Effect effect, Throwable failure) {
-        this.failures.add(new Effect.Report("Failed to execute " + effect.getClass().getSimpleName(), failure));
+        this.failures.add(new Effect.LogFailure("Failed to execute " + effect.getClass().getSimpleName(), failure));
         if (effect instanceof Effect.CallMap call) {
             this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
         }
     }
 
     /** Send consecutive messages as one batch, which is cheaper than separate sends. */
-    private void post() {
-        if (!this.mail.isEmpty()) {
+    private void flushMessages() {
+        if (!this.outgoing.isEmpty()) {
             try {
-                this.cluster.send(this.mail);
+                this.cluster.send(this.outgoing);
             }
             catch (RuntimeException | Error ex) {
-                this.failures.add(new Effect.Report("Failed to send messages", ex));
+                this.failures.add(new Effect.LogFailure("Failed to send messages", ex));
             }
-            this.mail.clear();
+            this.outgoing.clear();
         }
     }
 
-    private void tellStarts(List<Effect> effects) {
+    private void publishStarts(List<Effect> effects) {
         List<ChildKey> starting = effects.stream()
             .filter(Effect.StartChild.class::isInstance)
             .map((effect) -> ((Effect.StartChild) effect).spec().key())
             .toList();
         if (!starting.isEmpty()) {
-            tell(new ProcessHubEvent.ChildrenStarting(starting));
+            publish(new ProcessHubEvent.ChildrenStarting(starting));
         }
     }
 
-    private void tell(ProcessHubEvent event) {
+    private void publish(ProcessHubEvent event) {
         switch (event) {
             case ProcessHubEvent.MemberJoined joined ->
                 log.info("Hub {}: Member {} joined", this.hubId, joined.member().id());
@@ -151,7 +151,7 @@ final class EffectExecutor {
             case ProcessHubEvent.QuorumRegained regained ->
                 log.info("Hub {}: Quorum reached: {} voting members are visible, {} are required", this.hubId,
                         regained.visible(), regained.required());
-            case ProcessHubEvent.RedistributionEnded ended -> tell(ended);
+            case ProcessHubEvent.RedistributionEnded ended -> publish(ended);
             case ProcessHubEvent.RedistributionStarted _, ProcessHubEvent.ChildRestarted _,
                     ProcessHubEvent.ChildStuck _, ProcessHubEvent.DuplicateResolved _, ProcessHubEvent.ChildTakenOver _,
                     ProcessHubEvent.ScoreboardUpdated _, ProcessHubEvent.RegistryInserted _,
@@ -169,11 +169,11 @@ final class EffectExecutor {
 
     private String childrenHere() {
         Set<ChildKey> here = this.threads.alive();
-        return here.size() + " " + here.stream().limit(MOST_NAMED).toList()
-                + ((here.size() > MOST_NAMED) ? " and more" : "");
+        return here.size() + " " + here.stream().limit(MAX_LISTED).toList()
+                + ((here.size() > MAX_LISTED) ? " and more" : "");
     }
 
-    private void tell(ProcessHubEvent.RedistributionEnded ended) {
+    private void publish(ProcessHubEvent.RedistributionEnded ended) {
         if (!ended.complete()) {
             log.warn(
                     "Hub {}: Some children are still not on their owners {} s after a membership change. "
@@ -182,22 +182,23 @@ final class EffectExecutor {
         }
     }
 
-    private void perform(Effect effect) {
+    private void execute(Effect effect) {
         switch (effect) {
             case Effect.CallMap call -> call(call);
             case Effect.ScanMap scan -> scan(scan);
-            case Effect.AskArbiter question -> this.arbiter.ask(question)
+            case Effect.CallArbiter question -> this.arbiter.ask(question)
                 .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals
-                    .accept(new CoordinatorInput.Ruled(record, (failure == null) ? null : FailureText.of(failure))));
+                    .accept(new CoordinatorInput.ArbiterResponse(record,
+                            (failure == null) ? null : FailureText.of(failure))));
             case Effect.Send send ->
-                this.mail.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
+                this.outgoing.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
             case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
             case Effect.DiscardPrepared discard -> this.threads.discard(discard.key());
             case Effect.StartChild start -> this.threads.start(start);
             case Effect.FreezeChild freeze -> this.threads.freeze(freeze);
             case Effect.OfferState offer -> this.threads.offerState(offer);
             case Effect.StopChild stop -> this.threads.stop(stop);
-            case Effect.ChangeClaim change -> this.threads.follow(change);
+            case Effect.ChangeClaim change -> this.threads.changeClaim(change);
             case Effect.Renewed renewed -> this.threads.renewed(renewed.until());
             case Effect.Limit limit -> this.threads.limit(limit);
             case Effect.CompleteStart start -> this.requests.starts().complete(start.request(), start.result());
@@ -205,14 +206,14 @@ final class EffectExecutor {
             case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
             case Effect.CompleteMove move ->
                 this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
-            case Effect.Note note -> log.info("Hub {}: {}", this.hubId, note.what());
+            case Effect.LogInfo note -> log.info("Hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
-            case Effect.Warning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
-            case Effect.Report report -> this.failures.add(report);
-            case Effect.Tell tell -> tell(tell.event());
-            case Effect.GoOn _ -> this.signals.accept(new CoordinatorInput.Tick());
+            case Effect.LogWarning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
+            case Effect.LogFailure report -> this.failures.add(report);
+            case Effect.PublishEvent tell -> publish(tell.event());
+            case Effect.ContinueWork _ -> this.signals.accept(new CoordinatorInput.Tick());
             case Effect.Drained _ -> {
-                tell(new ProcessHubEvent.DrainCompleted());
+                publish(new ProcessHubEvent.DrainCompleted());
                 this.drained.run();
             }
         }
@@ -221,11 +222,11 @@ final class EffectExecutor {
     private void call(Effect.CallMap call) {
         this.map.apply(call.commands())
             .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
-                if (failure instanceof RefusedRowsException refused) {
+                if (failure instanceof RejectedCommandsException refused) {
                     log.warn("{} of {} registry commands were rejected: {}", refused.reasons().size(),
                             call.commands().size(), refused.getMessage());
                     this.signals
-                        .accept(new CoordinatorInput.MapRefused(call.call(), refused.rows(), refused.reasons()));
+                        .accept(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
                 }
                 else if (rows == null) {
                     log.warn("{} registry commands failed or timed out and will be retried: {}", call.commands().size(),
@@ -233,8 +234,8 @@ final class EffectExecutor {
                     this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
                 }
                 else {
-                    this.forgotten.look(call.commands(), rows);
-                    this.signals.accept(new CoordinatorInput.MapAnswered(call.call(), rows));
+                    this.checkpointCleaner.cleanUp(call.commands(), rows);
+                    this.signals.accept(new CoordinatorInput.MapResponse(call.call(), rows));
                 }
             });
     }

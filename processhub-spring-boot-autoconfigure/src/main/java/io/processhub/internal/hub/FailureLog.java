@@ -20,15 +20,15 @@ final class FailureLog {
 
     private final LongSupplier nanos;
 
-    private final LogRateLimiter repetitions = new LogRateLimiter();
+    private final LogRateLimiter rateLimiter = new LogRateLimiter();
 
     FailureLog(String hubId, LongSupplier nanos) {
         this.hubId = hubId;
         this.nanos = nanos;
     }
 
-    void add(Effect.Report report) {
-        String more = this.repetitions.next(report.what(), report.failure(), this.nanos.getAsLong());
+    void add(Effect.LogFailure report) {
+        String more = this.rateLimiter.next(report.what(), report.failure(), this.nanos.getAsLong());
         if (more != null) {
             log.error("Hub {}: {}{}; the hub continues", this.hubId, report.what(), more, report.failure());
         }

@@ -63,12 +63,12 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
 
     @Override
     public Map<MemberId, Double> shares(List<Member> members) {
-        return SHARES.ask(() -> distribution().shares(members), Map.of());
+        return SHARES.invoke(() -> distribution().shares(members), Map.of());
     }
 
     @Override
     public @Nullable LoadSampling loadSampling() {
-        return LOAD.ask(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty())
+        return LOAD.invoke(() -> Optional.ofNullable(distribution().loadSampling()), Optional.<LoadSampling>empty())
             .orElse(null);
     }
 
@@ -84,12 +84,12 @@ record GuardedStrategies(EffectiveSettings settings) implements DistributionStra
 
     @Override
     public boolean hasOneActive() {
-        return ROLES.ask(() -> redundancy().hasOneActive(), true);
+        return ROLES.invoke(() -> redundancy().hasOneActive(), true);
     }
 
     @Override
     public boolean signals(Role role) {
-        return ROLES.ask(() -> redundancy().signals(role), false);
+        return ROLES.invoke(() -> redundancy().signals(role), false);
     }
 
     private DistributionStrategy distribution() {

@@ -91,7 +91,7 @@ public final class HubLifecycle
         this.startupTimeout = startupTimeout;
         this.shutdownTimeout = shutdownTimeout;
         this.summary = summary;
-        hub.ledBy(this);
+        hub.setLifecycle(this);
     }
 
     @Override
@@ -239,7 +239,7 @@ public final class HubLifecycle
         try {
             if (this.running) {
                 this.sources.end();
-                apart(this.hub.run()::handOver);
+                runShutdownStep(this.hub.run()::handOver);
             }
         }
         finally {
@@ -275,7 +275,7 @@ public final class HubLifecycle
             if (this.running) {
                 this.running = false;
                 this.sources.end();
-                apart(this.hub::stop);
+                runShutdownStep(this.hub::stop);
             }
         }
         finally {
@@ -290,17 +290,17 @@ public final class HubLifecycle
 
     }
 
-    private void apart(Step step) {
+    private void runShutdownStep(Step step) {
         // The caller may be a child: all child threads are daemon threads.
         if (Thread.currentThread().isDaemon()) {
-            stopApart(step);
+            runOnNewThread(step);
         }
         else {
-            stopHere(step);
+            runOnThisThread(step);
         }
     }
 
-    private void stopHere(Step step) {
+    private void runOnThisThread(Step step) {
         try {
             step.within(this.shutdownTimeout);
         }
@@ -314,8 +314,8 @@ public final class HubLifecycle
      * Run the step on another thread. If a child is closing the application, the step
      * interrupts that child, which must not abort the handover of the others.
      */
-    private void stopApart(Step step) {
-        Thread stopping = Threads.virtual("processhub-" + this.hub.id() + "-stop").start(() -> stopHere(step));
+    private void runOnNewThread(Step step) {
+        Thread stopping = Threads.virtual("processhub-" + this.hub.id() + "-stop").start(() -> runOnThisThread(step));
         while (stopping.isAlive()) {
             try {
                 stopping.join();

@@ -24,7 +24,7 @@ final class HubLoop {
 
     private static final Logger log = EscapingLogger.of(HubLoop.class);
 
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
@@ -35,11 +35,11 @@ final class HubLoop {
     private static final Duration LONG_PAUSE = Duration.ofSeconds(4);
 
     /** The number of watchdog checks in {@link #LONG_PAUSE}, unless the JVM is paused. */
-    private static final int MANY_LOOKS = 40;
+    private static final int BLOCKED_CHECKS = 40;
 
     private final String hubId;
 
-    private final LoopQueue mailbox = new LoopQueue();
+    private final LoopQueue queue = new LoopQueue();
 
     private final HubCoordinator coordinator;
 
@@ -54,7 +54,7 @@ final class HubLoop {
     private @Nullable Instant awokeAt;
 
     /** The number of watchdog checks during the current or most recent round. */
-    private final AtomicInteger looks = new AtomicInteger();
+    private final AtomicInteger watchdogChecks = new AtomicInteger();
 
     private volatile boolean deciding;
 
@@ -82,7 +82,7 @@ final class HubLoop {
     }
 
     void post(CoordinatorInput signal) {
-        this.mailbox.post(signal);
+        this.queue.post(signal);
     }
 
     /** Stop the loop and wait for its thread. Queued inputs are discarded. */
@@ -93,8 +93,8 @@ final class HubLoop {
     }
 
     private void run() {
-        Runnable look = this::look;
-        VirtualThreadSchedulerTuner.OF_JVM.add(look);
+        Runnable look = this::checkBlocked;
+        VirtualThreadSchedulerTuner.INSTANCE.add(look);
         try {
             while (this.running) {
                 decide(await());
@@ -104,7 +104,7 @@ final class HubLoop {
             // Exit the loop.
         }
         finally {
-            VirtualThreadSchedulerTuner.OF_JVM.remove(look);
+            VirtualThreadSchedulerTuner.INSTANCE.remove(look);
         }
     }
 
@@ -112,8 +112,8 @@ final class HubLoop {
      * Detect a blocked loop. Called ten times per second by a watchdog thread. Counting
      * calls instead of time excludes pauses of the whole JVM.
      */
-    private void look() {
-        if (this.deciding && this.looks.incrementAndGet() == MANY_LOOKS) {
+    private void checkBlocked() {
+        if (this.deciding && this.watchdogChecks.incrementAndGet() == BLOCKED_CHECKS) {
             Throwable place = new Throwable("Stack of the hub's thread");
             place.setStackTrace(this.thread.getStackTrace());
             log.warn("Hub {}: The hub's thread has been blocked for {} s, possibly by a custom strategy", this.hubId,
@@ -127,7 +127,7 @@ final class HubLoop {
      */
     private void decide(List<CoordinatorInput> signals) throws InterruptedException {
         this.lag.begin(System.nanoTime());
-        this.looks.set(0);
+        this.watchdogChecks.set(0);
         this.deciding = true;
         try {
             this.effects.accept(this.coordinator.on(signals, this.clock.instant()));
@@ -145,18 +145,18 @@ final class HubLoop {
 
     private List<CoordinatorInput> await() throws InterruptedException {
         Instant now = this.clock.instant();
-        Instant latest = now.plus(LONGEST_WAIT);
+        Instant latest = now.plus(MAX_WAIT);
         Instant due = this.coordinator.nextTick().isBefore(latest) ? this.coordinator.nextTick() : latest;
-        List<CoordinatorInput> signals = this.mailbox.take(Math.max(0, Duration.between(now, due).toNanos()));
-        tellPause(this.clock.instant());
+        List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()));
+        logPause(this.clock.instant());
         return signals.isEmpty() ? List.of(new CoordinatorInput.Tick()) : signals;
     }
 
     /** Log a pause of the JVM, whether it occurred during a round or between rounds. */
-    private void tellPause(Instant now) {
+    private void logPause(Instant now) {
         Instant before = this.awokeAt;
         this.awokeAt = now;
-        if (before != null && before.plus(LONG_PAUSE).isBefore(now) && this.looks.get() < MANY_LOOKS / 2) {
+        if (before != null && before.plus(LONG_PAUSE).isBefore(now) && this.watchdogChecks.get() < BLOCKED_CHECKS / 2) {
             log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
                     this.hubId, Duration.between(before, now).toSeconds());
         }

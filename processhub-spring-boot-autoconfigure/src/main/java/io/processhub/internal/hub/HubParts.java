@@ -6,13 +6,13 @@ import io.processhub.internal.type.ChildTypes;
 /**
  * The components of one hub, for endpoints, health indicators and meters.
  *
- * @param profile a summary of the settings
+ * @param configSummary a summary of the settings
  * @param hub the hub on this member
  * @param operations the application's view of the same hub
  * @param lifecycle starts and stops the hub
  * @param types the child types available on this member
  */
-public record HubParts(HubConfigSummary profile, LocalHub hub, ProcessHubOperations operations, HubLifecycle lifecycle,
-        ChildTypes types) {
+public record HubParts(HubConfigSummary configSummary, LocalHub hub, ProcessHubOperations operations,
+        HubLifecycle lifecycle, ChildTypes types) {
 
 }

@@ -29,7 +29,7 @@ import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.child.GuardedObserver;
-import io.processhub.internal.child.LeaseEnd;
+import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.event.HubListener;
@@ -48,7 +48,7 @@ import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import org.jspecify.annotations.Nullable;
@@ -64,16 +64,16 @@ final class HubRun {
     private static final Logger log = EscapingLogger.of(HubRun.class);
 
     /** How long startup waits for the handshake with the other members. */
-    private static final Duration ACQUAINTANCE = Duration.ofMillis(500);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMillis(500);
 
     /**
      * How long startup then waits for the registry. Exceeds the time for which members
      * retry that request, so that a busy member or a lost response only delays startup.
      */
-    private static final Duration INFORMATION = Duration.ofSeconds(15);
+    private static final Duration FIRST_SYNC_TIMEOUT = Duration.ofSeconds(15);
 
     /** The base-2 logarithm of the range of request numbers reserved for each run. */
-    private static final int NUMBERS_OF_A_LIFE = 40;
+    private static final int REQUEST_NUMBER_BITS = 40;
 
     /** How long shutdown waits for the arbiter to record this member's departure. */
     private static final Duration ARBITER_TIMEOUT = Duration.ofMillis(500);
@@ -97,7 +97,7 @@ final class HubRun {
     /** Whether this member is cordoned only because the application is still starting. */
     private final AtomicBoolean awaitingApplication = new AtomicBoolean();
 
-    private final OperatorCommandRouter wishes;
+    private final OperatorCommandRouter operatorCommands;
 
     private final HubCoordinator coordinator;
 
@@ -109,7 +109,7 @@ final class HubRun {
     /** The size last passed to the quorum guard. Accessed only by the hub's loop. */
     private int guardedSize = -1;
 
-    private final Gate gate;
+    private final RequestGate gate;
 
     private final Requests requests;
 
@@ -123,7 +123,7 @@ final class HubRun {
 
     private final Ownership ownership;
 
-    private final LeaseEnd lease;
+    private final LeaseDeadline lease;
 
     private @Nullable LoadMeter loadMeter;
 
@@ -138,7 +138,7 @@ final class HubRun {
      * @param observer observes children starting and stopping
      * @param execution how the code of children is run
      */
-    HubRun(long number, HubSettings settings, Member self, Cluster cluster, RegistryMap map, StateKeeping states,
+    HubRun(long number, HubSettings settings, Member self, Cluster cluster, RegistryMap map, StateSettings states,
             ChildTypes types, QuorumGuard guard, Arbiter arbiter, HubListener listener, ChildObserver observer,
             ExecutionSettings execution) {
         this.hubId = settings.hubId();
@@ -147,16 +147,16 @@ final class HubRun {
         this.listener = listener;
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // Late responses to an earlier run must not match requests of this run.
-        long firstNumber = number << NUMBERS_OF_A_LIFE;
+        long firstNumber = number << REQUEST_NUMBER_BITS;
         this.arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
         this.self = self;
         this.coordinator = new HubCoordinator(settings, this.self, this.view, listener::wants, firstNumber);
-        GuardedStrategies strategies = new GuardedStrategies(this.coordinator.agreement());
+        GuardedStrategies strategies = new GuardedStrategies(this.coordinator.effectiveSettings());
         this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
-        this.gate = new Gate(this.hubId, self.id(), this.coordinator);
+        this.gate = new RequestGate(this.hubId, self.id(), this.coordinator);
 
-        this.wishes = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate, cluster,
-                this::operate, this.executor);
+        this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
+                cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
         IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
@@ -168,13 +168,12 @@ final class HubRun {
                 execution.maxQueuedBytes());
         // Members compare the times in epochs and tombstones, so they need one time base.
         MonotonicClock clock = new MonotonicClock(cluster.time());
-        this.lease = new LeaseEnd(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
+        this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states);
         ShutdownFlag leaving = new ShutdownFlag();
-        this.threads = new ChildThreads(
-                new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::giveBack, guardedObserver,
-                        this.calls::merge, this::hear, listener, strategies, leaving, new ExecutionMonitor(execution)),
-                this::isClaimed);
+        this.threads = new ChildThreads(new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls,
+                guardedObserver, this.calls::merge, this::onChildInput, listener, strategies, leaving,
+                new ExecutionMonitor(execution)), this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -185,7 +184,7 @@ final class HubRun {
                 this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
             updateQuorumGuard(guard);
-            performer.performAll(effects);
+            performer.executeAll(effects);
         }, clock);
 
     }
@@ -204,7 +203,7 @@ final class HubRun {
     }
 
     private boolean isClaimed(ChildKey key) {
-        ChildRecord row = this.view.row(key);
+        ChildRecord row = this.view.get(key);
         return row != null && row.claimOf(this.self.id()) != null;
     }
 
@@ -213,7 +212,7 @@ final class HubRun {
     }
 
     /** Handle an input from a child. Called on the child's thread. */
-    private void hear(CoordinatorInput signal) {
+    private void onChildInput(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildUp up) {
             this.listener.accept(new ProcessHubEvent.ChildStarted(up.key(), up.epoch(), up.incarnation()));
         }
@@ -249,15 +248,15 @@ final class HubRun {
         }
         this.threads.open();
         this.loop.start();
-        Polling.await(this.coordinator::isAcquainted, ACQUAINTANCE);
-        if (!Polling.await(() -> this.coordinator.registry().firstSync().isOver() || !this.gate.isOpen(),
-                INFORMATION)) {
+        Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
+        if (!Polling.await(() -> this.coordinator.registry().firstSync().isComplete() || !this.gate.isOpen(),
+                FIRST_SYNC_TIMEOUT)) {
             log.info("Hub {}: The other members have not sent the registry yet. "
                     + "Until they do, lookups on this member may miss children.", this.hubId);
         }
         if (before != null) {
             // A sole member learns of its children only by scanning the registry.
-            Polling.await(this.coordinator.registry().synchronizer()::hasScanned, ACQUAINTANCE);
+            Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
@@ -354,8 +353,8 @@ final class HubRun {
     /** Report the departure to the arbiter, so that a successor need not wait for it. */
     private void releaseArbiter() throws InterruptedException {
         if (this.threads.alive().isEmpty()) {
-            for (Effect effect : this.coordinator.farewell()) {
-                if (effect instanceof Effect.AskArbiter request) {
+            for (Effect effect : this.coordinator.finalEffects()) {
+                if (effect instanceof Effect.CallArbiter request) {
                     Polling.await(this.arbiter.ask(request).toCompletableFuture()::isDone, ARBITER_TIMEOUT);
                 }
             }
@@ -399,7 +398,7 @@ final class HubRun {
         post(new CoordinatorInput.Drain(this.gate.isForwarding()));
     }
 
-    Gate gate() {
+    RequestGate gate() {
         return this.gate;
     }
 
@@ -407,8 +406,8 @@ final class HubRun {
         return this.requests;
     }
 
-    OperatorCommandRouter wishes() {
-        return this.wishes;
+    OperatorCommandRouter operatorCommands() {
+        return this.operatorCommands;
     }
 
     /** Return this member with its current status and weight. */
@@ -444,7 +443,7 @@ final class HubRun {
         Map<String, Integer> stalled = new LinkedHashMap<>();
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
         return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
-                this.coordinator.arbiterTrouble(), this.arbitrated, stalled);
+                this.coordinator.arbiterFailure(), this.arbitrated, stalled);
     }
 
     /** Routes the messages and membership changes of the cluster. Never blocks. */
@@ -470,7 +469,7 @@ final class HubRun {
         public void received(Message message) {
             switch (message) {
                 case CallMessage call -> calls().receive(call);
-                case Message.Operate command -> wishes().hear(command);
+                case Message.Operate command -> operatorCommands().receive(command);
                 case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
                 default -> post(new CoordinatorInput.Received(message));
             }

@@ -34,12 +34,12 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.MachineMark;
+import io.processhub.internal.runtime.MachineFingerprint;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
@@ -60,7 +60,7 @@ public final class LocalHub implements Hub {
 
     private final LongFunction<HubRun> runs;
 
-    private final Calls calls = new PresentCalls();
+    private final Calls calls = new CurrentRunCalls();
 
     private final ValueJson json;
 
@@ -70,7 +70,7 @@ public final class LocalHub implements Hub {
 
     private volatile @Nullable HubLifecycle lifecycle;
 
-    private long lives = 1;
+    private long runCount = 1;
 
     private boolean begun;
 
@@ -81,8 +81,8 @@ public final class LocalHub implements Hub {
      * @param application the application that this member runs
      */
     public LocalHub(HubSettings settings, double weight, Map<String, String> labels, Member.Application application,
-            Cluster cluster, RegistryMap map, StateKeeping states, ChildTypes types, QuorumGuard guard, Arbiter arbiter,
-            HubListener listener, ChildObserver observer, ExecutionSettings execution) {
+            Cluster cluster, RegistryMap map, StateSettings states, ChildTypes types, QuorumGuard guard,
+            Arbiter arbiter, HubListener listener, ChildObserver observer, ExecutionSettings execution) {
         this.hubId = settings.hubId();
         this.json = types.json();
         this.cluster = cluster;
@@ -97,7 +97,7 @@ public final class LocalHub implements Hub {
             Member.Application application) {
         String address = cluster.address();
         boolean arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
-        MemberId id = new MemberId("%s#%s%08x".formatted(address, arbitrated ? MachineMark.find() : "",
+        MemberId id = new MemberId("%s#%s%08x".formatted(address, arbitrated ? MachineFingerprint.find() : "",
                 ThreadLocalRandom.current().nextInt()));
         return new Member(id, "", address, weight, labels, Member.Status.UP,
                 application.since(cluster.time().toEpochMilli()), address);
@@ -121,8 +121,8 @@ public final class LocalHub implements Hub {
     synchronized void start(boolean waits) throws InterruptedException {
         MemberId before = null;
         if (this.begun) {
-            before = end(this.run);
-            this.run = this.runs.apply(this.lives++);
+            before = requireEnded(this.run);
+            this.run = this.runs.apply(this.runCount++);
         }
         this.begun = true;
         this.run.start(before, waits, this.refreshes);
@@ -132,7 +132,7 @@ public final class LocalHub implements Hub {
      * Check that the previous run has fully ended, so that no child runs twice.
      * @return the member ID of the previous run
      */
-    private MemberId end(HubRun before) {
+    private MemberId requireEnded(HubRun before) {
         before.gate().endedBecause().ifPresent((reason) -> {
             throw new IllegalStateException("Hub '" + this.hubId + "' cannot restart because it lost its cluster ("
                     + reason + "). Restart the application.");
@@ -162,21 +162,21 @@ public final class LocalHub implements Hub {
     }
 
     /** Set the lifecycle that starts and stops this hub and its sources. */
-    void ledBy(HubLifecycle lifecycle) {
+    void setLifecycle(HubLifecycle lifecycle) {
         this.lifecycle = lifecycle;
     }
 
     @Override
     public CompletableFuture<Void> startHub() {
-        return CompletableFuture.runAsync(() -> leading().start(), THREADS);
+        return CompletableFuture.runAsync(() -> requireLifecycle().start(), THREADS);
     }
 
     @Override
     public CompletableFuture<Void> stopHub() {
-        return guard(CompletableFuture.runAsync(() -> leading().stop(), THREADS), (_) -> true, "stopHub()");
+        return guard(CompletableFuture.runAsync(() -> requireLifecycle().stop(), THREADS), (_) -> true, "stopHub()");
     }
 
-    private HubLifecycle leading() {
+    private HubLifecycle requireLifecycle() {
         HubLifecycle leading = this.lifecycle;
         if (leading == null) {
             throw new IllegalStateException("Hub '" + this.hubId + "' has no lifecycle yet");
@@ -212,7 +212,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<Void> drain() {
-        OperatorCommandRouter.note(this.hubId, "drain " + localMember().id());
+        OperatorCommandRouter.logRequest(this.hubId, "drain " + localMember().id());
         return guard(this.run.drain(), (_) -> true, "drain()");
     }
 
@@ -232,23 +232,23 @@ public final class LocalHub implements Hub {
     }
 
     /** Run an endpoint action, attributing it to the named operator in the log. */
-    public <T> T askedBy(String name, Supplier<T> action) {
-        return OperatorCommandRouter.askedBy(name, action);
+    public <T> T runAsOperator(String name, Supplier<T> action) {
+        return OperatorCommandRouter.runAsOperator(name, action);
     }
 
     /** Cordon or uncordon any member. */
     public void cordon(MemberId member, boolean on) {
-        this.run.wishes().fulfil(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
+        this.run.operatorCommands().execute(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
     }
 
     /** Change the weight of any member. */
     public void changeWeight(MemberId member, double weight) {
-        this.run.wishes().fulfil(member, Operation.WEIGHT, weight);
+        this.run.operatorCommands().execute(member, Operation.WEIGHT, weight);
     }
 
     /** Request that a member hands over all its children and leaves the hub. */
     public void drain(MemberId member) {
-        this.run.wishes().fulfil(member, Operation.DRAIN, 1);
+        this.run.operatorCommands().execute(member, Operation.DRAIN, 1);
     }
 
     @Override
@@ -258,7 +258,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public boolean areMovesPaused() {
-        return this.run.coordinator().agreement().areMovesPaused();
+        return this.run.coordinator().effectiveSettings().areMovesPaused();
     }
 
     @Override
@@ -274,7 +274,7 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<Void> refreshAsync() {
         this.run.gate().requireChanges();
-        return this.refreshes.refresh(() -> leading().takeChildrenIfStarting());
+        return this.refreshes.refresh(() -> requireLifecycle().takeChildrenIfStarting());
     }
 
     /** Return the current problem of each source that this member polls, by name. */
@@ -324,8 +324,8 @@ public final class LocalHub implements Hub {
     }
 
     /** Return the stack traces of children that monopolize a carrier thread. */
-    public Map<ChildKey, String> hogs() {
-        return this.run.threads().hogs();
+    public Map<ChildKey, String> carrierBlockers() {
+        return this.run.threads().carrierStarvation();
     }
 
     /** Return the monitor of the calls and callbacks of the children here. */
@@ -368,7 +368,7 @@ public final class LocalHub implements Hub {
     }
 
     /** Delegates each call to the current run, because clients outlive a restart. */
-    private final class PresentCalls implements Calls {
+    private final class CurrentRunCalls implements Calls {
 
         @Override
         public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
@@ -393,7 +393,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public List<String> differingSettings() {
-        return this.run.coordinator().agreement().differences();
+        return this.run.coordinator().effectiveSettings().differences();
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.processhub.internal.protocol.VotingMessage;
  */
 final class LoopQueue {
 
-    private static final int MOST_AT_ONCE = 10_000;
+    private static final int MAX_BATCH_SIZE = 10_000;
 
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -62,8 +62,8 @@ final class LoopQueue {
     }
 
     private static List<CoordinatorInput> drain(Deque<CoordinatorInput> from) {
-        List<CoordinatorInput> taken = new ArrayList<>(Math.min(from.size(), MOST_AT_ONCE));
-        while (taken.size() < MOST_AT_ONCE && !from.isEmpty()) {
+        List<CoordinatorInput> taken = new ArrayList<>(Math.min(from.size(), MAX_BATCH_SIZE));
+        while (taken.size() < MAX_BATCH_SIZE && !from.isEmpty()) {
             taken.add(from.remove());
         }
         return taken;

@@ -24,9 +24,9 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
 
     private final IntSupplier members;
 
-    private final int enough;
+    private final int minMembers;
 
-    private final Duration longest;
+    private final Duration timeout;
 
     private final Runnable alive;
 
@@ -37,15 +37,15 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
     /**
      * Create a barrier.
      * @param members supplies the number of connected members, including this one
-     * @param enough the number of members to wait for
-     * @param longest the timeout
+     * @param minMembers the number of members to wait for
+     * @param timeout the timeout
      * @param alive marks the application as live although it is still starting, because a
      * service registry may list only live instances
      */
-    public MinMembersBarrier(IntSupplier members, int enough, Duration longest, Runnable alive) {
+    public MinMembersBarrier(IntSupplier members, int minMembers, Duration timeout, Runnable alive) {
         this.members = members;
-        this.enough = enough;
-        this.longest = longest;
+        this.minMembers = minMembers;
+        this.timeout = timeout;
         this.alive = alive;
     }
 
@@ -74,21 +74,21 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
         if (isComplete()) {
             return;
         }
-        log.info("Waiting for {} members before starting children ({} connected, timeout {})", this.enough,
-                this.members.getAsInt(), this.longest);
+        log.info("Waiting for {} members before starting children ({} connected, timeout {})", this.minMembers,
+                this.members.getAsInt(), this.timeout);
         this.alive.run();
         if (!await()) {
             log.warn(
                     "Only {} of {} members are connected after {}. Starting children without the others. If they "
                             + "are running, check that discovery lists members before they are ready.",
-                    this.members.getAsInt(), this.enough, this.longest);
+                    this.members.getAsInt(), this.minMembers, this.timeout);
         }
     }
 
     private boolean await() {
         StartupStep step = this.startup.start("processhub.members.await");
         try (StartupWait _ = StartupWait.begin()) {
-            return Polling.await(this::isComplete, this.longest);
+            return Polling.await(this::isComplete, this.timeout);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
@@ -100,7 +100,7 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
     }
 
     private boolean isComplete() {
-        return this.members.getAsInt() >= this.enough;
+        return this.members.getAsInt() >= this.minMembers;
     }
 
     @Override

@@ -21,31 +21,31 @@ import org.slf4j.Logger;
  * @param local executes a command on this member
  * @param executor runs commands received from other members, which may block briefly
  */
-record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, Gate gate, Cluster cluster,
-        ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
+record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>> members, RequestGate gate,
+        Cluster cluster, ObjDoubleConsumer<Operate.Operation> local, Executor executor) {
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
 
     /** The name of the operator while an endpoint action runs. */
-    private static final ScopedValue<String> ASKING = ScopedValue.newInstance();
+    private static final ScopedValue<String> OPERATOR = ScopedValue.newInstance();
 
     /** Run an endpoint action, attributing it to the named operator in the log. */
-    static <T> T askedBy(String name, Supplier<T> action) {
-        return ScopedValue.where(ASKING, name).call(action::get);
+    static <T> T runAsOperator(String name, Supplier<T> action) {
+        return ScopedValue.where(OPERATOR, name).call(action::get);
     }
 
     /** Log an action and who requested it. */
-    static void note(String hubId, String what) {
+    static void logRequest(String hubId, String what) {
         log.info("Hub {}: Request to {} from {}", hubId, what,
-                ASKING.isBound() ? "endpoint user " + ASKING.get() : "the application");
+                OPERATOR.isBound() ? "endpoint user " + OPERATOR.get() : "the application");
     }
 
     /**
      * Log an action that is routine for applications only if an operator requested it.
      */
-    static void noteIfOperator(String hubId, String what) {
-        if (ASKING.isBound()) {
-            note(hubId, what);
+    static void logOperatorRequest(String hubId, String what) {
+        if (OPERATOR.isBound()) {
+            logRequest(hubId, what);
         }
     }
 
@@ -54,18 +54,18 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
      * @param weight the new weight, used only by a weight change
      * @throws IllegalArgumentException if the member is unknown or the weight is invalid
      */
-    void fulfil(MemberId member, Operate.Operation operation, double weight) {
+    void execute(MemberId member, Operate.Operation operation, double weight) {
         if (member.equals(this.self)) {
             this.local.accept(operation, weight);
         }
         else {
-            passOn(member, operation, weight);
+            forward(member, operation, weight);
         }
-        note(this.hubId, (operation == Operate.Operation.WEIGHT) ? "set the weight of " + member + " to " + weight
+        logRequest(this.hubId, (operation == Operate.Operation.WEIGHT) ? "set the weight of " + member + " to " + weight
                 : operation.name().toLowerCase(Locale.ROOT) + " " + member);
     }
 
-    private void passOn(MemberId member, Operate.Operation operation, double weight) {
+    private void forward(MemberId member, Operate.Operation operation, double weight) {
         this.gate.requireOpen();
         Member target = this.members.get()
             .stream()
@@ -76,7 +76,7 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
     }
 
     /** Handle a command forwarded by another member. */
-    void hear(Operate wish) {
+    void receive(Operate wish) {
         if (wish.member().equals(this.self) && this.gate.isOpen()) {
             log.info("Hub {}: Executing operator command {}, forwarded by another member", this.hubId,
                     wish.operation());

@@ -26,7 +26,7 @@ final class PendingFutures<T> {
      */
     private final AtomicLong number = new AtomicLong(ThreadLocalRandom.current().nextLong() & ~0xFFFFFFFL);
 
-    private volatile @Nullable RuntimeException over;
+    private volatile @Nullable RuntimeException failure;
 
     PendingFutures(Executor executor) {
         this.executor = executor;
@@ -38,7 +38,7 @@ final class PendingFutures<T> {
     Call<T> begin() {
         Call<T> call = new Call<>(this.number.incrementAndGet(), new CompletableFuture<>());
         this.open.put(call.number(), call.future());
-        RuntimeException reason = this.over;
+        RuntimeException reason = this.failure;
         if (reason != null && this.open.remove(call.number()) != null) {
             call.future().completeExceptionally(reason);
         }
@@ -54,7 +54,7 @@ final class PendingFutures<T> {
 
     /** Fail all pending and future requests. */
     void failAll(RuntimeException reason) {
-        this.over = reason;
+        this.failure = reason;
         for (long number : List.copyOf(this.open.keySet())) {
             CompletableFuture<T> future = this.open.remove(number);
             if (future != null) {

@@ -40,7 +40,7 @@ final class Requests {
 
     private final String hubId;
 
-    private final Gate gate;
+    private final RequestGate gate;
 
     private final ChildTypes types;
 
@@ -60,7 +60,7 @@ final class Requests {
      * Create an instance without pending requests.
      * @param executor completes the futures, and so runs the callers' callbacks
      */
-    Requests(String hubId, Gate gate, ChildTypes types, RegistryView view, Executor executor,
+    Requests(String hubId, RequestGate gate, ChildTypes types, RegistryView view, Executor executor,
             Consumer<CoordinatorInput> loop) {
         this.hubId = hubId;
         this.gate = gate;
@@ -99,10 +99,10 @@ final class Requests {
 
     CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
         this.gate.requireChanges();
-        OperatorCommandRouter.noteIfOperator(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
+        OperatorCommandRouter.logOperatorRequest(this.hubId, "start " + specs.stream().map(ChildSpec::key).toList());
         List<ChildError> found = new ArrayList<>(errors);
         List<ChildSpec> encoded = encode(specs, found);
-        return options.afterCommit() ? AfterCommit.answer(() -> startLater(encoded, found, options))
+        return options.afterCommit() ? AfterCommit.run(() -> startLater(encoded, found, options))
                 : startNow(encoded, found, options);
     }
 
@@ -178,7 +178,7 @@ final class Requests {
             .stream()
             .anyMatch((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum);
         if (doubtful) {
-            this.loop.accept(new CoordinatorInput.GiveUp(call));
+            this.loop.accept(new CoordinatorInput.RollBackStart(call));
         }
         Set<ChildKey> keys = new LinkedHashSet<>(result.started().keySet());
         result.errors().stream().map(ChildError::key).filter((key) -> isOf(key, call)).forEach(keys::add);
@@ -220,7 +220,7 @@ final class Requests {
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         this.gate.requireChanges();
-        OperatorCommandRouter.noteIfOperator(this.hubId, "stop " + keys);
+        OperatorCommandRouter.logOperatorRequest(this.hubId, "stop " + keys);
         var call = this.stops.begin();
         this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT));
         return call.future();
@@ -228,7 +228,7 @@ final class Requests {
 
     CompletableFuture<Void> move(ChildKey key, MemberId target) {
         this.gate.requireRequests();
-        OperatorCommandRouter.note(this.hubId, "move child " + key + " to " + target);
+        OperatorCommandRouter.logRequest(this.hubId, "move child " + key + " to " + target);
         var call = this.moves.begin();
         this.loop.accept(new CoordinatorInput.Move(call.number(), key, target));
         return call.future().thenAccept((failure) -> failure.ifPresent((reason) -> {
@@ -246,19 +246,19 @@ final class Requests {
                     .thenComparing(Claim::role)))
             .orElseThrow(() -> new IllegalArgumentException(
                     "id: " + key + " (expected: the ID of a child that is assigned to a member)"));
-        OperatorCommandRouter.note(this.hubId, "restart child " + key + " on " + claim.member());
+        OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + claim.member());
         this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
     }
 
     void pauseMoves(boolean on) {
         this.gate.requireRequests();
-        OperatorCommandRouter.note(this.hubId, on ? "pause moves" : "resume moves");
+        OperatorCommandRouter.logRequest(this.hubId, on ? "pause moves" : "resume moves");
         this.loop.accept(new CoordinatorInput.PauseMoves(on));
     }
 
     void rebalance() {
         this.gate.requireRequests();
-        OperatorCommandRouter.note(this.hubId, "rebalance");
+        OperatorCommandRouter.logRequest(this.hubId, "rebalance");
         this.loop.accept(new CoordinatorInput.Rebalance());
     }
 
@@ -269,7 +269,7 @@ final class Requests {
 
     void resetClusterSize(int members) {
         this.gate.requireOpen();
-        OperatorCommandRouter.note(this.hubId, "reset the cluster size to " + members);
+        OperatorCommandRouter.logRequest(this.hubId, "reset the cluster size to " + members);
         this.loop.accept(new CoordinatorInput.ResetClusterSize(members));
     }
 

@@ -27,50 +27,51 @@ public final class StatusOverlayRegistry implements Hub.Registry {
 
     private final ChildThreads threads;
 
-    private final BooleanSupplier kept;
+    private final BooleanSupplier upToDate;
 
     /**
      * Create the view for one member.
-     * @param kept whether the status of local children is being written to the registry
+     * @param upToDate whether the status of local children is being written to the
+     * registry
      */
-    StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, BooleanSupplier kept) {
+    StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, BooleanSupplier upToDate) {
         this.self = self;
         this.view = view;
         this.threads = threads;
-        this.kept = kept;
+        this.upToDate = upToDate;
     }
 
     /**
      * Return the record of a child, even a stopped one, or {@code null} if none exists.
      */
     public @Nullable ChildRecord row(ChildKey key) {
-        ChildRecord row = this.view.row(key);
-        return (row == null || this.kept.getAsBoolean()) ? row : seen(row);
+        ChildRecord row = this.view.get(key);
+        return (row == null || this.upToDate.getAsBoolean()) ? row : overlay(row);
     }
 
     @Override
     public Optional<ChildRecord> find(ChildKey key) {
-        return this.kept.getAsBoolean() ? this.view.find(key) : this.view.find(key).map(this::seen);
+        return this.upToDate.getAsBoolean() ? this.view.find(key) : this.view.find(key).map(this::overlay);
     }
 
     @Override
     public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
-        return seen(this.view.list(member, after, limit));
+        return overlay(this.view.list(member, after, limit));
     }
 
     @Override
     public List<ChildRecord> withTag(String tag) {
-        return seen(this.view.withTag(tag));
+        return overlay(this.view.withTag(tag));
     }
 
     @Override
     public List<ChildRecord> withMetadata(String name, String value) {
-        return seen(this.view.withMetadata(name, value));
+        return overlay(this.view.withMetadata(name, value));
     }
 
     @Override
     public void forEach(Consumer<ChildRecord> consumer) {
-        this.view.forEach(this.kept.getAsBoolean() ? consumer : (row) -> consumer.accept(seen(row)));
+        this.view.forEach(this.upToDate.getAsBoolean() ? consumer : (row) -> consumer.accept(overlay(row)));
     }
 
     @Override
@@ -78,13 +79,13 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         return this.view.size();
     }
 
-    private List<ChildRecord> seen(List<ChildRecord> rows) {
-        return this.kept.getAsBoolean() ? rows : rows.stream().map(this::seen).toList();
+    private List<ChildRecord> overlay(List<ChildRecord> rows) {
+        return this.upToDate.getAsBoolean() ? rows : rows.stream().map(this::overlay).toList();
     }
 
-    private ChildRecord seen(ChildRecord row) {
+    private ChildRecord overlay(ChildRecord row) {
         Claim own = row.claimOf(this.self);
-        Claim.State state = (own == null) ? null : seen(row.key(), own.state());
+        Claim.State state = (own == null) ? null : overlay(row.key(), own.state());
         if (own == null || state == null || state == own.state()) {
             return row;
         }
@@ -96,7 +97,7 @@ public final class StatusOverlayRegistry implements Hub.Registry {
                 row.revision());
     }
 
-    private Claim.State seen(ChildKey key, Claim.State known) {
+    private Claim.State overlay(ChildKey key, Claim.State known) {
         if (this.threads.isStuck(key)) {
             return Claim.State.STUCK;
         }

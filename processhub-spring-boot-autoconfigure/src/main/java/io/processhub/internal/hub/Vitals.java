@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * has expired), or {@code null} if no lease is needed
  * @param repairs the number of inconsistent records repaired in the local view or the
  * registry map since the hub started
- * @param arbiterTrouble a clause that explains why the arbiter is unavailable, or {@code
+ * @param arbiterFailure a clause that explains why the arbiter is unavailable, or {@code
  * null} if it is available or not used
  * @param arbitrated whether an arbiter decides the voter set
  * @param stalled the number of children that should be running but have not run for 30 s,
  * for each of the {@link #STALL_STEPS} that has any
  */
-public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterTrouble,
+public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterFailure,
         boolean arbitrated, Map<String, Integer> stalled) {
 
     /** The steps at which a child can stall. */

@@ -14,7 +14,7 @@ import org.springframework.core.ResolvableType;
 public final class DeclaredTypes {
 
     /** Limits the depth for recursive type bounds, such as that of {@link Enum}. */
-    private static final int DEEPEST = 10;
+    private static final int MAX_DEPTH = 10;
 
     private DeclaredTypes() {
     }
@@ -51,7 +51,7 @@ public final class DeclaredTypes {
                     : ResolvableType.forArrayComponent(ResolvableType.forType(component)).getType();
         }
         ResolvableType[] generics = type.getGenerics();
-        if (generics.length == 0 || generics.length != raw.getTypeParameters().length || depth >= DEEPEST) {
+        if (generics.length == 0 || generics.length != raw.getTypeParameters().length || depth >= MAX_DEPTH) {
             return raw;
         }
         return ResolvableType

@@ -66,7 +66,7 @@ final class LossySerializationGuard {
      * Return whether an object has the same field values as a new instance, in which case
      * nothing is lost.
      */
-    private static boolean isAsNew(Object value) {
+    private static boolean equalsNewInstance(Object value) {
         try {
             Constructor<?> constructor = value.getClass().getDeclaredConstructor();
             constructor.setAccessible(true);
@@ -93,7 +93,7 @@ final class LossySerializationGuard {
         public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
                 ValueSerializer<?> serializer) {
             return (serializer instanceof UnknownSerializer && !of(description.getBeanClass()).isEmpty())
-                    ? new Refusal(description.getBeanClass()) : serializer;
+                    ? new RejectingSerializer(description.getBeanClass()) : serializer;
         }
 
     }
@@ -118,7 +118,7 @@ final class LossySerializationGuard {
                 if (property instanceof SetterlessProperty) {
                     builder.removeProperty(property.getFullName());
                     if (!type.isRecord() && names(type).contains(property.getName())) {
-                        builder.addOrReplaceProperty(new Content(property, alone), true);
+                        builder.addOrReplaceProperty(new GetterOnlyProperty(property, alone), true);
                     }
                     else {
                         builder.addIgnorable(property.getName());
@@ -135,23 +135,23 @@ final class LossySerializationGuard {
             return (deserializer instanceof BeanDeserializerBase bean && bean.getPropertyCount() == 0
                     && bean.getValueInstantiator().canCreateUsingDefault()
                     && description.get().findAnySetterAccessor() == null && !of(type).isEmpty())
-                            ? new EmptyOnly(type, bean) : deserializer;
+                            ? new EmptyOnlyDeserializer(type, bean) : deserializer;
         }
 
     }
 
-    private static final class Refusal extends StdSerializer<Object> {
+    private static final class RejectingSerializer extends StdSerializer<Object> {
 
         private final Class<?> type;
 
-        Refusal(Class<?> type) {
+        RejectingSerializer(Class<?> type) {
             super(Object.class);
             this.type = type;
         }
 
         @Override
         public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
-            if (isAsNew(value)) {
+            if (equalsNewInstance(value)) {
                 generator.writeStartObject(value);
                 generator.writeEndObject();
                 return;
@@ -170,7 +170,7 @@ final class LossySerializationGuard {
     }
 
     /** A getter-only collection property, which may already contain default elements. */
-    private static final class Content extends SettableBeanProperty.Delegating {
+    private static final class GetterOnlyProperty extends SettableBeanProperty.Delegating {
 
         private static final long serialVersionUID = 1L;
 
@@ -180,14 +180,14 @@ final class LossySerializationGuard {
          */
         private final boolean alone;
 
-        Content(SettableBeanProperty property, boolean alone) {
+        GetterOnlyProperty(SettableBeanProperty property, boolean alone) {
             super(property);
             this.alone = alone;
         }
 
         @Override
         protected SettableBeanProperty withDelegate(SettableBeanProperty property) {
-            return new Content(property, this.alone);
+            return new GetterOnlyProperty(property, this.alone);
         }
 
         @Override
@@ -233,13 +233,13 @@ final class LossySerializationGuard {
      * Rejects a JSON object that has properties. Scalars are allowed, because the class
      * may be created from a single value.
      */
-    private static final class EmptyOnly extends ValueDeserializer<Object> {
+    private static final class EmptyOnlyDeserializer extends ValueDeserializer<Object> {
 
         private final Class<?> type;
 
         private final BeanDeserializerBase bean;
 
-        EmptyOnly(Class<?> type, BeanDeserializerBase bean) {
+        EmptyOnlyDeserializer(Class<?> type, BeanDeserializerBase bean) {
             this.type = type;
             this.bean = bean;
         }
@@ -254,8 +254,8 @@ final class LossySerializationGuard {
             boolean something = parser.isExpectedStartObjectToken() && parser.nextToken() == JsonToken.PROPERTY_NAME;
             return something
                     ? context.reportBadDefinition(this.type,
-                            this.type.getName() + " would lose its data: Jackson cannot set its fields " + names(this.type)
-                                    + " (expected: a record, or a class with setters"
+                            this.type.getName() + " would lose its data: Jackson cannot set its fields "
+                                    + names(this.type) + " (expected: a record, or a class with setters"
                                     + " or a constructor that Jackson knows how to call)")
                     : this.bean.deserialize(parser, context);
         }

@@ -116,7 +116,7 @@ public final class SharedValues {
         if (ClassUtils.isPrimitiveOrWrapper(type) || SCALARS.contains(type) || isEnum(type)) {
             return true;
         }
-        if (!type.isRecord() || isWrittenOtherwise(type)) {
+        if (!type.isRecord() || hasCustomSerialization(type)) {
             return false;
         }
         if (seen.add(type)) {
@@ -134,7 +134,7 @@ public final class SharedValues {
      * computed getters, which may fail, and honors annotations wherever they appear. Data
      * that an annotation omits from a remote call must also be absent in a local call.
      */
-    private static boolean isWrittenOtherwise(Class<?> type) {
+    private static boolean hasCustomSerialization(Class<?> type) {
         return isAnnotated(type) || DeclaredTypes.interfaces(type).stream().anyMatch(SharedValues::isAnnotated)
                 || Arrays.stream(type.getDeclaredMethods())
                     .anyMatch((method) -> method.getParameterCount() == 0

@@ -46,22 +46,22 @@ import org.springframework.util.StringUtils;
 /**
  * The JSON codec for arguments, state, messages and replies. It has its own mapper, so
  * the application's JSON configuration does not affect communication between members. A
- * value is either written so that it can be read back unchanged, or rejected. {@link
- * SharedValues} determines which values skip serialization within a JVM.
+ * value is either written so that it can be read back unchanged, or rejected.
+ * {@link SharedValues} determines which values skip serialization within a JVM.
  */
 public final class ValueJson {
 
     /** The default maximum size of a value that is sent to another member: 10 MB. */
     public static final int DEFAULT_MAX_SIZE = 10 << 20;
 
-    private static final int LARGEST = 1 << 30;
+    private static final int MAX_SIZE_LIMIT = 1 << 30;
 
-    private static final long MOST_BYTES_PER_CHAR = 3;
+    private static final long MAX_BYTES_PER_CHAR = 3;
 
     private static final String OBJECTS = ValueJson.class.getName() + ".objects";
 
     /** Members trust each other, so the limit on a number's length is generous. */
-    private static final int LONGEST_NUMBER = 1_000_000;
+    private static final int MAX_NUMBER_LENGTH = 1_000_000;
 
     /**
      * Jackson's Kotlin module, if it is on the classpath. Data classes cannot be read
@@ -92,14 +92,14 @@ public final class ValueJson {
         return JsonMapper
             .builder(JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNumberLength(LONGEST_NUMBER)
+                    .maxNumberLength(MAX_NUMBER_LENGTH)
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
                     .build())
                 .build())
             .addModule(new ObjectKeys())
             .addModules(KOTLIN)
-            .addHandler(new Unreadable())
+            .addHandler(new ProblemHandler())
             .addModule(new ValueModule())
             .addModules(modules)
             .withConfigOverride(InetAddress.class, ValueJson::asNumbers)
@@ -127,7 +127,7 @@ public final class ValueJson {
      * @param maxSize the limit in bytes, from 1 byte to 1 GB
      */
     public ValueJson withMaxSize(int maxSize) {
-        if (maxSize < 1 || maxSize > LARGEST) {
+        if (maxSize < 1 || maxSize > MAX_SIZE_LIMIT) {
             throw new IllegalArgumentException("max-message-size: " + maxSize + "B (expected: 1B to 1GB)");
         }
         return new ValueJson(this.mapper, this.plain, maxSize);
@@ -138,7 +138,7 @@ public final class ValueJson {
      * @throws JacksonException if it is too large
      */
     public String sendable(String json) {
-        boolean isSmall = json.length() * MOST_BYTES_PER_CHAR <= this.maxSize;
+        boolean isSmall = json.length() * MAX_BYTES_PER_CHAR <= this.maxSize;
         int size = isSmall ? 0 : json.getBytes(StandardCharsets.UTF_8).length;
         if (size > this.maxSize) {
             throw new StreamConstraintsException(
@@ -190,18 +190,20 @@ public final class ValueJson {
      * their type IDs. Jackson omits them if the element type is not declared.
      */
     private @Nullable Object content(@Nullable Object value, Type declared) {
-        if (declared instanceof Class<?> && value instanceof Collection<?> all && SealedKinds.areIn(all)) {
-            return all.stream().map(this::alone).toList();
+        if (declared instanceof Class<?> && value instanceof Collection<?> all
+                && SealedTypeIntrospector.containsTypeIds(all)) {
+            return all.stream().map(this::writeElement).toList();
         }
-        if (declared instanceof Class<?> && value instanceof Map<?, ?> map && SealedKinds.areIn(map.values())) {
+        if (declared instanceof Class<?> && value instanceof Map<?, ?> map
+                && SealedTypeIntrospector.containsTypeIds(map.values())) {
             Map<Object, RawValue> content = new LinkedHashMap<>();
-            map.forEach((key, one) -> content.put(key, alone(one)));
+            map.forEach((key, one) -> content.put(key, writeElement(one)));
             return content;
         }
         return value;
     }
 
-    private RawValue alone(@Nullable Object value) {
+    private RawValue writeElement(@Nullable Object value) {
         return new RawValue(write(value, Object.class));
     }
 
@@ -209,7 +211,8 @@ public final class ValueJson {
         if (!(declared instanceof Class<?>)) {
             return this.mapper.writerFor(type(declared));
         }
-        Class<?> base = (value == null || declared == value.getClass()) ? null : SealedKinds.base(value.getClass());
+        Class<?> base = (value == null || declared == value.getClass()) ? null
+                : SealedTypeIntrospector.base(value.getClass());
         return (base != null) ? this.mapper.writerFor(base) : this.mapper.writer();
     }
 
@@ -233,12 +236,12 @@ public final class ValueJson {
      */
     public @Nullable Object read(String json, Type type) {
         boolean isNull = this.plain && type == Object.class && json.equals("null");
-        return (isNull || isNothing(type)) ? null : this.mapper.readValue(json, type(type));
+        return (isNull || isVoid(type)) ? null : this.mapper.readValue(json, type(type));
     }
 
     /** Deserialize a value from bytes; see {@link #read(String, Type)}. */
     public @Nullable Object read(byte[] json, Type type) {
-        return isNothing(type) ? null : this.mapper.readValue(json, type(type));
+        return isVoid(type) ? null : this.mapper.readValue(json, type(type));
     }
 
     /**
@@ -289,7 +292,7 @@ public final class ValueJson {
         this.mapper.readerFor(type(type)).readTree(this.mapper.writerFor(type(type)).writeValueAsBytes(null));
     }
 
-    private static boolean isNothing(Type type) {
+    private static boolean isVoid(Type type) {
         return type == void.class || type == Void.class;
     }
 
@@ -298,7 +301,7 @@ public final class ValueJson {
     }
 
     /** Recovers from some deserialization problems, and explains others more clearly. */
-    private static final class Unreadable extends DeserializationProblemHandler {
+    private static final class ProblemHandler extends DeserializationProblemHandler {
 
         /**
          * Infer the subtype of an enum constant, which is a string and has no type ID.
@@ -306,7 +309,8 @@ public final class ValueJson {
         @Override
         public @Nullable JavaType handleMissingTypeId(DeserializationContext context, JavaType type,
                 TypeIdResolver kinds, String message) {
-            Class<?> kind = SealedKinds.ofConstant(type.getRawClass(), context.getParser().getValueAsString());
+            Class<?> kind = SealedTypeIntrospector.ofConstant(type.getRawClass(),
+                    context.getParser().getValueAsString());
             return (kind != null) ? context.constructType(kind) : null;
         }
 

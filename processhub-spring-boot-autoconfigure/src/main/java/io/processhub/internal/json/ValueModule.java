@@ -55,7 +55,7 @@ final class ValueModule extends SimpleModule {
     public void setupModule(SetupContext context) {
         super.setupModule(context);
         context.appendAnnotationIntrospector(new AmbiguousConstants());
-        context.appendAnnotationIntrospector(new SealedKinds());
+        context.appendAnnotationIntrospector(new SealedTypeIntrospector());
     }
 
     /** Reads durations in the formats that {@code application.yml} accepts. */

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * tagged with a child's type but never with its ID.
  * <p>
  * To add a meter, register it in one of the {@code bind} methods. A meter that counts
- * events also needs a {@link #hear} overload here and a listener in {@link MeteredHubs}
- * that forwards the event. Add the meter to the table in {@code docs/operations.md},
- * which {@code HubMetersTest} checks.
+ * events also needs a {@link #onEvent} overload here and a listener in
+ * {@link MeteredHubs} that forwards the event. Add the meter to the table in
+ * {@code docs/operations.md}, which {@code HubMetersClusterTest} checks.
  */
 public final class HubMeters implements MeterBinder {
 
@@ -79,15 +79,15 @@ public final class HubMeters implements MeterBinder {
     }
 
     /** Count an event that {@link MeteredHubs} has forwarded. */
-    void hear(ProcessHubEvent.ChildTakenOver event) {
+    void onEvent(ProcessHubEvent.ChildTakenOver event) {
         this.takeovers.increment();
     }
 
-    void hear(ProcessHubEvent.DuplicateResolved event) {
+    void onEvent(ProcessHubEvent.DuplicateResolved event) {
         this.conflicts.increment();
     }
 
-    void hear(ProcessHubEvent.HandoverDelivered event) {
+    void onEvent(ProcessHubEvent.HandoverDelivered event) {
         LongAdder count = this.handovers.get(event.outcome());
         if (count != null) {
             count.increment();
@@ -95,18 +95,18 @@ public final class HubMeters implements MeterBinder {
         this.handedOver.add(event.bytes());
     }
 
-    void hear(ProcessHubEvent.ChildMoved event) {
+    void onEvent(ProcessHubEvent.ChildMoved event) {
         if (event.reason() != ProcessHubEvent.MoveReason.TAKEOVER && !event.promoted()
                 && event.to().equals(this.hub.localMember().id())) {
-            this.moveTimes.hear(event);
+            this.moveTimes.onEvent(event);
         }
     }
 
-    void hear(ProcessHubEvent.ChildStarted event) {
-        this.moveTimes.hear(event);
+    void onEvent(ProcessHubEvent.ChildStarted event) {
+        this.moveTimes.onEvent(event);
     }
 
-    void hear(ProcessHubEvent.ChildRestarted event) {
+    void onEvent(ProcessHubEvent.ChildRestarted event) {
         String type = registry(this.hub).find(event.key()).map(ChildRecord::spec).map(ChildSpec::type).orElse("");
         LongAdder count = this.restarts.get(this.counts.typeOf(type));
         if (count != null) {
@@ -118,7 +118,7 @@ public final class HubMeters implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         Tags tags = Tags.of("hub", this.hubId);
         bindCluster(registry, tags);
-        bindInside(registry, tags);
+        bindInternals(registry, tags);
         bindStates(registry, tags);
         this.restarts.forEach((type, count) -> bindType(registry, tags.and("type", type), type, count));
     }
@@ -141,12 +141,13 @@ public final class HubMeters implements MeterBinder {
             .register(registry);
         gauge("processhub.registry.size", (hub) -> registry(hub).size(), "Children on all members").tags(tags)
             .register(registry);
-        gauge("processhub.registry.pending", (hub) -> pending(registry(hub)), "Children that no member is currently eligible to run")
+        gauge("processhub.registry.pending", (hub) -> pending(registry(hub)),
+                "Children that no member is currently eligible to run")
             .tags(tags)
             .register(registry);
     }
 
-    private void bindInside(MeterRegistry registry, Tags tags) {
+    private void bindInternals(MeterRegistry registry, Tags tags) {
         gauge("processhub.children.blocked", (hub) -> hub.monitor().blockedCount(),
                 "Calls and callbacks of children that have not returned in time")
             .tags(tags)
@@ -210,9 +211,7 @@ public final class HubMeters implements MeterBinder {
     }
 
     private void bindType(MeterRegistry registry, Tags tags, String type, LongAdder count) {
-        counter("processhub.child.restarts", count, LongAdder::sum,
-                "Restarts of children on this member")
-            .tags(tags)
+        counter("processhub.child.restarts", count, LongAdder::sum, "Restarts of children on this member").tags(tags)
             .register(registry);
         for (Claim.State state : Claim.State.values()) {
             for (Role role : Role.values()) {
@@ -233,7 +232,7 @@ public final class HubMeters implements MeterBinder {
     }
 
     private static double arbiter(Vitals vitals) {
-        return !vitals.arbitrated() ? Double.NaN : (vitals.arbiterTrouble() == null) ? 1 : 0;
+        return !vitals.arbitrated() ? Double.NaN : (vitals.arbiterFailure() == null) ? 1 : 0;
     }
 
     private static double pending(Hub.Registry registry) {

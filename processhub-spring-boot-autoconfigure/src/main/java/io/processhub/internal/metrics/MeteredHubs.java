@@ -20,8 +20,8 @@ public final class MeteredHubs implements MeterBinder {
     private final Map<String, HubMeters> hubs = new LinkedHashMap<>();
 
     public MeteredHubs(List<HubParts> hubs) {
-        hubs.forEach((parts) -> this.hubs.put(parts.profile().hubId(),
-                new HubMeters(parts.profile().hubId(), parts.hub(), parts.types().names())));
+        hubs.forEach((parts) -> this.hubs.put(parts.configSummary().hubId(),
+                new HubMeters(parts.configSummary().hubId(), parts.hub(), parts.types().names())));
     }
 
     @Override
@@ -35,32 +35,32 @@ public final class MeteredHubs implements MeterBinder {
      */
     @EventListener
     void takenOver(PayloadApplicationEvent<ProcessHubEvent.ChildTakenOver> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     @EventListener
     void resolved(PayloadApplicationEvent<ProcessHubEvent.DuplicateResolved> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     @EventListener
     void delivered(PayloadApplicationEvent<ProcessHubEvent.HandoverDelivered> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     @EventListener
     void moved(PayloadApplicationEvent<ProcessHubEvent.ChildMoved> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     @EventListener
     void started(PayloadApplicationEvent<ProcessHubEvent.ChildStarted> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     @EventListener
     void restarted(PayloadApplicationEvent<ProcessHubEvent.ChildRestarted> event) {
-        count(event, HubMeters::hear);
+        count(event, HubMeters::onEvent);
     }
 
     /**

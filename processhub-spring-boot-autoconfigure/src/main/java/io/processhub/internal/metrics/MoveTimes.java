@@ -18,12 +18,12 @@ final class MoveTimes {
      * Bounds the pending moves, because a child that is stopped during its move never
      * starts.
      */
-    private static final int MOST_UNDER_WAY = 10_000;
+    private static final int MAX_IN_FLIGHT = 10_000;
 
-    private final Map<ChildKey, Departure> underWay = new LinkedHashMap<>() {
+    private final Map<ChildKey, Departure> inFlight = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<ChildKey, Departure> eldest) {
-            return size() > MOST_UNDER_WAY;
+            return size() > MAX_IN_FLIGHT;
         }
     };
 
@@ -34,12 +34,12 @@ final class MoveTimes {
     private record Departure(long epoch, long at) {
     }
 
-    synchronized void hear(ProcessHubEvent.ChildMoved event) {
-        this.underWay.put(event.key(), new Departure(event.epoch(), System.nanoTime()));
+    synchronized void onEvent(ProcessHubEvent.ChildMoved event) {
+        this.inFlight.put(event.key(), new Departure(event.epoch(), System.nanoTime()));
     }
 
-    synchronized void hear(ProcessHubEvent.ChildStarted event) {
-        Departure departure = this.underWay.remove(event.key());
+    synchronized void onEvent(ProcessHubEvent.ChildStarted event) {
+        Departure departure = this.inFlight.remove(event.key());
         if (departure != null && departure.epoch() == event.epoch()) {
             this.arrived++;
             this.nanos += System.nanoTime() - departure.at();

@@ -44,14 +44,14 @@ public final class ObservedChildren implements ChildObserver {
     }
 
     @Override
-    public @Nullable Ending begin(String hubId, Step step, ChildSpec spec) {
+    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
         String verb = step.name().toLowerCase(Locale.ROOT);
         Observation observation = Observation.createNotStarted("processhub.child." + verb, this.registry.get());
         return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(), step == Step.START);
     }
 
     @Override
-    public @Nullable Sending send(String hubId, ChildKey key, String method) {
+    public @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
         if (this.registry.get().isNoop()) {
             return null;
         }
@@ -62,12 +62,12 @@ public final class ObservedChildren implements ChildObserver {
             context.setCarrier(carrier);
             return context;
         }, this.registry.get());
-        Ending ending = begin(called(observation, method), "call child", hubId, key, null, false);
-        return (ending == null) ? null : new Sending(carrier, ending);
+        EndCallback ending = begin(called(observation, method), "call child", hubId, key, null, false);
+        return (ending == null) ? null : new ObservedCall(carrier, ending);
     }
 
     @Override
-    public @Nullable Ending handle(String hubId, ChildSpec spec, String method, Map<String, String> carried) {
+    public @Nullable EndCallback handle(String hubId, ChildSpec spec, String method, Map<String, String> carried) {
         Observation observation = Observation.createNotStarted("processhub.message.handle", () -> {
             ReceiverContext<Map<String, String>> context = new ReceiverContext<>((from, name) -> carried.get(name),
                     Kind.SERVER);
@@ -92,7 +92,7 @@ public final class ObservedChildren implements ChildObserver {
      * @param scoped whether to open a scope, which requires the observation to end on
      * this thread
      */
-    private static @Nullable Ending begin(Observation observation, String name, String hubId, ChildKey child,
+    private static @Nullable EndCallback begin(Observation observation, String name, String hubId, ChildKey child,
             @Nullable String type, boolean scoped) {
         if (observation.isNoop()) {
             return null;

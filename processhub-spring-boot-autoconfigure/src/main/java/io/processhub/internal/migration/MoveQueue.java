@@ -30,7 +30,7 @@ public final class MoveQueue {
     public static final Duration REPARTITIONING_TIME = Duration.ofSeconds(5);
 
     /** How many children may move to a member before any of them is running there. */
-    private static final int FIRST = 1;
+    private static final int INITIAL_LIMIT = 1;
 
     /** How many more children may move to a member for each that is running there. */
     private static final int GROWTH = 2;
@@ -58,10 +58,10 @@ public final class MoveQueue {
     private final Map<MemberId, Integer> arrivals = new HashMap<>();
 
     /** The members that have missed a timeout and have not started a child since. */
-    private final Set<MemberId> silent = new HashSet<>();
+    private final Set<MemberId> unresponsive = new HashSet<>();
 
     /** The time at which partition migration is considered finished. */
-    private Instant calmAt = Instant.MIN;
+    private Instant repartitioningEndsAt = Instant.MIN;
 
     /**
      * Create an empty queue.
@@ -165,7 +165,7 @@ public final class MoveQueue {
      * Queue the move of a running child that belongs on another member.
      * @param target the destination, or {@code null} if there is none
      */
-    public void want(ChildKey key, @Nullable MemberId target, Instant now) {
+    public void enqueue(ChildKey key, @Nullable MemberId target, Instant now) {
         if (target == null) {
             this.targets.remove(key);
         }
@@ -194,7 +194,7 @@ public final class MoveQueue {
      * Record that a child was transferred. It counts as moving until it runs on the
      * target, or until the given time.
      */
-    public void gone(ChildKey key, MemberId target, Instant until) {
+    public void awaitArrival(ChildKey key, MemberId target, Instant until) {
         this.away.put(key, new Away(target, until));
     }
 
@@ -207,12 +207,12 @@ public final class MoveQueue {
 
     /** Record that a member did not complete its part of a move in time. */
     public void missed(MemberId member) {
-        this.silent.add(member);
+        this.unresponsive.add(member);
     }
 
     /** Record that a child has started on a member. */
     public void runsOn(MemberId member, ChildKey key) {
-        this.silent.remove(member);
+        this.unresponsive.remove(member);
         arrived(key);
         Move move = this.moving.get(key);
         if (move != null && move.step != Step.PREPARING && member.equals(move.target)) {
@@ -221,8 +221,8 @@ public final class MoveQueue {
     }
 
     /** Return whether a member is unresponsive and not worth waiting for. */
-    public boolean isSilent(MemberId member) {
-        return this.silent.contains(member);
+    public boolean isUnresponsive(MemberId member) {
+        return this.unresponsive.contains(member);
     }
 
     /**
@@ -261,7 +261,7 @@ public final class MoveQueue {
     }
 
     /** Return whether a child may still defer its move. */
-    public boolean mayAskForTime(ChildKey key, Instant now, Duration longest) {
+    public boolean mayDefer(ChildKey key, Instant now, Duration longest) {
         Instant since = this.deferredSince.get(key);
         return since == null || now.isBefore(since.plus(longest));
     }
@@ -294,11 +294,11 @@ public final class MoveQueue {
 
     /** Record that Hazelcast's partition migration has started or finished. */
     public void repartitioning(boolean on, Instant now) {
-        this.calmAt = on ? now.plus(REPARTITIONING_TIME) : now;
+        this.repartitioningEndsAt = on ? now.plus(REPARTITIONING_TIME) : now;
     }
 
     public boolean waitsForPartitions(Instant now) {
-        return now.isBefore(this.calmAt);
+        return now.isBefore(this.repartitioningEndsAt);
     }
 
     public int waiting() {
@@ -319,7 +319,7 @@ public final class MoveQueue {
     public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
         if (this.waiting.isEmpty() && this.moving.isEmpty() && this.away.isEmpty()) {
             this.arrivals.clear();
-            this.silent.clear();
+            this.unresponsive.clear();
         }
         Map<MemberId, Integer> onTheirWay = new HashMap<>();
         this.moving.forEach((key, move) -> count(onTheirWay, slow.contains(key) ? null : move.target()));
@@ -335,7 +335,7 @@ public final class MoveQueue {
     }
 
     private int room(MemberId target) {
-        return FIRST + GROWTH * this.arrivals.getOrDefault(target, 0);
+        return INITIAL_LIMIT + GROWTH * this.arrivals.getOrDefault(target, 0);
     }
 
     private List<ChildKey> begin(List<ChildKey> next) {

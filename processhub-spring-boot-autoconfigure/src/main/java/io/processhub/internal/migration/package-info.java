@@ -8,7 +8,7 @@
  * <ol>
  * <li>{@link io.processhub.MigrationStrategy#admit}: both built-in strategies allow at
  * most {@code max-concurrent-moves}, and begin the next batch when two thirds of the
- * moves have completed ({@link Groups}). Children that are slow to stop do not
+ * moves have completed ({@link MoveBatches}). Children that are slow to stop do not
  * count.</li>
  * <li>{@link MoveQueue#beginSlowly}: a target receives one child, and two more for each
  * child from this member that has arrived or is no longer awaited.</li>

@@ -6,21 +6,21 @@ import java.time.Instant;
 /**
  * The voter set as stored by an arbiter outside the cluster.
  *
- * @param electorate the voter set, which is empty if all members have left
+ * @param voterSet the voter set, which is empty if all members have left
  * @param seen whether a voter has confirmed this record since it was written, so that no
  * member can still act under the previous record
  * @param confirmedAt when the record was written or last confirmed, on the arbiter's
  * clock; every confirmation changes this value
- * @param at when the record was read, on the same clock, which may have stepped in
+ * @param readAt when the record was read, on the same clock, which may have stepped in
  * between
  * @param timeout how long after the last write all leases expire unless the record is
  * confirmed again, or zero if the strategy's outage time applies
  */
-public record ArbiterRecord(VoterSet electorate, boolean seen, Instant confirmedAt, Instant at, Duration timeout) {
+public record ArbiterRecord(VoterSet voterSet, boolean seen, Instant confirmedAt, Instant readAt, Duration timeout) {
 
     /** Return the record's number, which increases each time the record is replaced. */
     public long number() {
-        return this.electorate.term().ballot();
+        return this.voterSet.term().ballot();
     }
 
 }

@@ -83,7 +83,7 @@ public sealed interface CallMessage extends Message {
      * @param value the return value as JSON, or {@code null} if the call failed
      * @param failure the failure, or {@code null} if the call succeeded
      */
-    record Answered(ChildKey key, long number, @Nullable String value,
+    record CallResponse(ChildKey key, long number, @Nullable String value,
             @Nullable Failure failure) implements CallMessage {
     }
 

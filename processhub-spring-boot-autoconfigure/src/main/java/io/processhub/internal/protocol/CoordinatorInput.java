@@ -86,7 +86,7 @@ public sealed interface CoordinatorInput {
      *
      * @param request the ID of the start request
      */
-    record GiveUp(long request) implements CoordinatorInput {
+    record RollBackStart(long request) implements CoordinatorInput {
     }
 
     /**
@@ -123,10 +123,10 @@ public sealed interface CoordinatorInput {
     /**
      * The registry map has executed a call.
      *
-     * @param rows the resulting records in the order of the commands, with {@code null}
-     * for a record that does not exist
+     * @param records the resulting records in the order of the commands, with
+     * {@code null} for a record that does not exist
      */
-    record MapAnswered(long call, List<@Nullable ChildRecord> rows) implements CoordinatorInput {
+    record MapResponse(long call, List<@Nullable ChildRecord> records) implements CoordinatorInput {
     }
 
     /**
@@ -140,10 +140,10 @@ public sealed interface CoordinatorInput {
      * The registry map has executed only part of a call. The durable store rejected the
      * remaining commands, so they were not applied.
      *
-     * @param rows as in {@link MapAnswered}, with {@code null} for rejected commands
+     * @param records as in {@link MapResponse}, with {@code null} for rejected commands
      * @param reasons the reason for each rejected child
      */
-    record MapRefused(long call, List<@Nullable ChildRecord> rows,
+    record MapRejected(long call, List<@Nullable ChildRecord> records,
             Map<ChildKey, String> reasons) implements CoordinatorInput {
     }
 
@@ -180,7 +180,7 @@ public sealed interface CoordinatorInput {
      * state could not be handed over
      * @param reason the reason, as a clause
      */
-    record MoveRefused(ChildKey key, long epoch, int incarnation, boolean deferred,
+    record MoveRejected(ChildKey key, long epoch, int incarnation, boolean deferred,
             String reason) implements CoordinatorInput {
     }
 
@@ -225,12 +225,13 @@ public sealed interface CoordinatorInput {
      * The outcome of a request to the arbiter. A request that failed or timed out may
      * still have been executed.
      *
-     * @param ruling the arbiter's current record, possibly written by this request, or
-     * {@code null} if there is none yet
+     * @param arbiterRecord the arbiter's current record, possibly written by this
+     * request, or {@code null} if there is none yet
      * @param failure a clause that describes why there is no response, or {@code null} on
      * success
      */
-    record Ruled(@Nullable ArbiterRecord ruling, @Nullable String failure) implements CoordinatorInput {
+    record ArbiterResponse(@Nullable ArbiterRecord arbiterRecord,
+            @Nullable String failure) implements CoordinatorInput {
     }
 
     /** Time has passed. */

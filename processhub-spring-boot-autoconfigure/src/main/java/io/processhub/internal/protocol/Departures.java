@@ -18,13 +18,13 @@ final class Departures {
 
     private static final int REMEMBERED = 10_000;
 
-    private final Map<MemberId, Instant> gone = new LinkedHashMap<>();
+    private final Map<MemberId, Instant> departed = new LinkedHashMap<>();
 
     /**
      * Holders that have never introduced themselves to this member, and when they were
      * first encountered.
      */
-    private final Map<MemberId, Instant> strangers = new LinkedHashMap<>();
+    private final Map<MemberId, Instant> unknownHolders = new LinkedHashMap<>();
 
     /**
      * Addresses of members that sent a goodbye message, or that disconnected while
@@ -41,7 +41,7 @@ final class Departures {
      * Record an ID and return when it was first recorded. Evicts the oldest entry if the
      * map is full.
      */
-    private static Instant noted(Map<MemberId, Instant> notes, MemberId id, Instant now) {
+    private static Instant recordFirst(Map<MemberId, Instant> notes, MemberId id, Instant now) {
         Instant since = notes.computeIfAbsent(id, (unknown) -> now);
         if (notes.size() > REMEMBERED) {
             notes.remove(notes.keySet().iterator().next());
@@ -50,18 +50,18 @@ final class Departures {
     }
 
     void add(MemberId id, Instant now) {
-        noted(this.gone, id, now);
+        recordFirst(this.departed, id, now);
         this.last = now;
     }
 
     /** Return whether a member was present and has left. */
     boolean has(MemberId id) {
-        return this.gone.containsKey(id);
+        return this.departed.containsKey(id);
     }
 
     /** Return when a member left, or {@link Instant#EPOCH} if it was never present. */
     Instant timeOf(MemberId id) {
-        return this.gone.getOrDefault(id, Instant.EPOCH);
+        return this.departed.getOrDefault(id, Instant.EPOCH);
     }
 
     /** Return the time of the most recent departure. */
@@ -74,26 +74,26 @@ final class Departures {
      * encountered.
      */
     boolean isUnknownSince(MemberId id, Instant now, Duration silence) {
-        return !now.isBefore(noted(this.strangers, id, now).plus(silence));
+        return !now.isBefore(recordFirst(this.unknownHolders, id, now).plus(silence));
     }
 
     /**
      * Record that a member has introduced itself.
      * @param here whether the member's node is in the cluster
      */
-    void comesBack(MemberId id, boolean here) {
+    void markIntroduced(MemberId id, boolean here) {
         if (here) {
-            this.gone.remove(id);
+            this.departed.remove(id);
         }
-        this.strangers.remove(id);
+        this.unknownHolders.remove(id);
         this.goodbyes.remove(id.address());
     }
 
-    void neverComesBack(MemberId id, Instant now) {
-        noted(this.left, id, now);
+    void markLeftPermanently(MemberId id, Instant now) {
+        recordFirst(this.left, id, now);
     }
 
-    boolean hasLeftForGood(MemberId id) {
+    boolean hasLeftPermanently(MemberId id) {
         return this.left.containsKey(id);
     }
 
@@ -116,8 +116,8 @@ final class Departures {
      * Return whether a member was lost after the given time without a goodbye message,
      * and has no successor.
      */
-    boolean missSomebody(Instant since, Predicate<MemberId> hasSuccessor) {
-        return this.gone.entrySet()
+    boolean hasLostMember(Instant since, Predicate<MemberId> hasSuccessor) {
+        return this.departed.entrySet()
             .stream()
             .anyMatch((lost) -> lost.getValue().isAfter(since) && !saidGoodbye(lost.getKey().address())
                     && !hasSuccessor.test(lost.getKey()));

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Effect {
 
     /**
-     * Send commands to the registry map. Results in {@link CoordinatorInput.MapAnswered},
-     * {@link CoordinatorInput.MapRefused} or {@link CoordinatorInput.MapFailed}.
+     * Send commands to the registry map. Results in {@link CoordinatorInput.MapResponse},
+     * {@link CoordinatorInput.MapRejected} or {@link CoordinatorInput.MapFailed}.
      */
     record CallMap(long call, List<RegistryCommand> commands) implements Effect {
 
@@ -33,8 +33,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Compare this node's part of the registry map with the view. Results in {@link
-     * CoordinatorInput.Scanned}.
+     * Compare this node's part of the registry map with the view. Results in
+     * {@link CoordinatorInput.Scanned}.
      *
      * @param expiredBefore tombstones older than this have expired
      * @param others nodes whose parts must also be compared, because they run no member
@@ -47,21 +47,21 @@ public sealed interface Effect {
     }
 
     /**
-     * Read, confirm or replace the arbiter's record. Results in {@link
-     * CoordinatorInput.Ruled}.
+     * Read, confirm or replace the arbiter's record. Results in
+     * {@link CoordinatorInput.ArbiterResponse}.
      *
      * @param number the number of the record to confirm or replace, 0 if there is no
      * record yet, or a negative value to only read
      * @param next the new voter set, or {@code null} to leave it unchanged
      * @param timeout the {@link ArbiterRecord#timeout()} to write
-     * @param confirmedAt replace the record only if its {@link
-     * ArbiterRecord#confirmedAt()} still has this value; {@code null} to replace it
-     * regardless
+     * @param confirmedAt replace the record only if its
+     * {@link ArbiterRecord#confirmedAt()} still has this value; {@code null} to replace
+     * it regardless
      */
-    record AskArbiter(long number, @Nullable VoterSet next, Duration timeout,
+    record CallArbiter(long number, @Nullable VoterSet next, Duration timeout,
             @Nullable Instant confirmedAt) implements Effect {
 
-        public AskArbiter(long number, @Nullable VoterSet next, Duration timeout) {
+        public CallArbiter(long number, @Nullable VoterSet next, Duration timeout) {
             this(number, next, timeout, null);
         }
 
@@ -73,8 +73,8 @@ public sealed interface Effect {
 
     /**
      * Create the bean of a child that is about to migrate to this member, so that the
-     * subsequent {@link StartChild} is faster. Results in {@link
-     * CoordinatorInput.ChildPrepared}.
+     * subsequent {@link StartChild} is faster. Results in
+     * {@link CoordinatorInput.ChildPrepared}.
      */
     record PrepareChild(ChildSpec spec) implements Effect {
     }
@@ -87,20 +87,21 @@ public sealed interface Effect {
     }
 
     /**
-     * Start the incarnation that the claim specifies. Results in {@link
-     * CoordinatorInput.ChildUp}, and later in {@link CoordinatorInput.ChildExited}.
+     * Start the incarnation that the claim specifies. Results in
+     * {@link CoordinatorInput.ChildUp}, and later in
+     * {@link CoordinatorInput.ChildExited}.
      *
-     * @param startId the ID of the request that started the child (see {@link
-     * io.processhub.ChildRecord#startId()})
+     * @param startId the ID of the request that started the child (see
+     * {@link io.processhub.ChildRecord#startId()})
      */
     record StartChild(ChildSpec spec, Claim claim, long startId) implements Effect {
     }
 
     /**
-     * Stop an incarnation so that the child can move. Results in {@link
-     * CoordinatorInput.ChildExited} once its state is saved, or in {@link
-     * CoordinatorInput.MoveRefused} if it continues on this member. A {@link StopChild}
-     * for the same incarnation takes precedence.
+     * Stop an incarnation so that the child can move. Results in
+     * {@link CoordinatorInput.ChildExited} once its state is saved, or in
+     * {@link CoordinatorInput.MoveRejected} if it continues on this member. A
+     * {@link StopChild} for the same incarnation takes precedence.
      *
      * @param handover whether to save the state for the next incarnation
      * @param forced whether to proceed without the child's consent
@@ -182,11 +183,11 @@ public sealed interface Effect {
      *
      * @param what describes what failed, as the beginning of a sentence
      */
-    record Report(String what, Throwable failure) implements Effect {
+    record LogFailure(String what, Throwable failure) implements Effect {
     }
 
     /** Log a message at INFO level. */
-    record Note(String what) implements Effect {
+    record LogInfo(String what) implements Effect {
     }
 
     /** Remove a node from the cluster. The node may rejoin. */
@@ -194,18 +195,18 @@ public sealed interface Effect {
     }
 
     /** Log a message at WARN level. */
-    record Warning(String what) implements Effect {
+    record LogWarning(String what) implements Effect {
     }
 
     /** Publish an event to the application. */
-    record Tell(ProcessHubEvent event) implements Effect {
+    record PublishEvent(ProcessHubEvent event) implements Effect {
     }
 
     /**
      * Queue a {@link CoordinatorInput.Tick} behind the pending inputs. The coordinator
      * has deferred some work so that those inputs are not delayed.
      */
-    record GoOn() implements Effect {
+    record ContinueWork() implements Effect {
     }
 
     /**

@@ -44,7 +44,7 @@ public final class EffectiveSettings {
     }
 
     private void introduce() {
-        this.member.directory().profile(this.member.self(), new MemberProfile(this.own.values(), this.pause));
+        this.member.membership().profile(this.member.self(), new MemberProfile(this.own.values(), this.pause));
     }
 
     /** Return the strategies that all members currently use. */
@@ -75,7 +75,7 @@ public final class EffectiveSettings {
      * also applies to joining members.
      * @return whether the request was new to this member
      */
-    public boolean hear(MemberProfile theirs) {
+    public boolean mergePause(MemberProfile theirs) {
         MovePause heard = theirs.pause();
         boolean news = heard != null && heard.isAfter(this.pause);
         if (heard != null && news) {
@@ -89,38 +89,43 @@ public final class EffectiveSettings {
         this.pause = wish;
         introduce();
         if (changes) {
-            this.member.note(wish.on() ? "Moves are paused. Running children stay on their current members."
-            : "Moves have been resumed.");
+            this.member.info(wish.on() ? "Moves are paused. Running children stay on their current members."
+                    : "Moves have been resumed.");
         }
-        List<String> deaf = this.member.directory()
+        List<String> deaf = this.member.membership()
             .others()
             .stream()
-            .filter((other) -> this.member.directory().profile(other.id()).pause() == null)
+            .filter((other) -> this.member.membership().profile(other.id()).pause() == null)
             .map(Member::name)
             .toList();
         if (changes && wish.on() && !deaf.isEmpty()) {
             this.member.warn("Members " + deaf + " run an earlier version that cannot pause moves."
-            + " They will continue to move their children.");
+                    + " They will continue to move their children.");
         }
     }
 
     /** Follow the oldest member's settings, and log any differences between members. */
     public void membersChanged() {
-        Member eldest = this.member.directory().staying().stream().findFirst().orElseGet(this.member.directory()::self);
+        Member eldest = this.member.membership()
+            .staying()
+            .stream()
+            .findFirst()
+            .orElseGet(this.member.membership()::self);
         follow(eldest);
         Map<String, String> found = new TreeMap<>();
-        this.member.directory().members().forEach((member) -> compare(member, found));
+        this.member.membership().members().forEach((member) -> compare(member, found));
         List<String> now = List.copyOf(found.values());
         if (now.equals(this.differences)) {
             return;
         }
         this.differences = now;
         if (now.isEmpty()) {
-            this.member.note("All members have the same settings again.");
+            this.member.info("All members have the same settings again.");
         }
         else {
             this.member.warn("Settings differ between members: " + String.join("; ", now)
-            + ". Until they match, all members place children using the settings of the oldest member, " + eldest.name() + ".");
+                    + ". Until they match, all members place children using the settings of the oldest member, "
+                    + eldest.name() + ".");
         }
     }
 
@@ -129,7 +134,7 @@ public final class EffectiveSettings {
      * assumed to have the current ones.
      */
     private void follow(Member eldest) {
-        Map<String, String> theirs = this.member.directory().profile(eldest.id()).settings();
+        Map<String, String> theirs = this.member.membership().profile(eldest.id()).settings();
         if (theirs.isEmpty() || theirs.equals(this.followed)) {
             return;
         }
@@ -143,7 +148,7 @@ public final class EffectiveSettings {
         }
         catch (RuntimeException ex) {
             this.member.warn("Cannot apply the settings of the oldest member, " + eldest.name() + " (" + ex.getMessage()
-            + "). This member uses its own settings, so children may move back and forth until the settings match.");
+                    + "). This member uses its own settings, so children may move back and forth until the settings match.");
             return this.ownStrategies;
         }
     }
@@ -154,7 +159,7 @@ public final class EffectiveSettings {
      * use.
      */
     private void compare(Member member, Map<String, String> found) {
-        this.member.directory().profile(member.id()).settings().forEach((name, value) -> {
+        this.member.membership().profile(member.id()).settings().forEach((name, value) -> {
             String here = this.own.values().get(name);
             if (here != null && !Objects.equals(here, value)) {
                 found.putIfAbsent(name, name + " is " + here + " here and " + value + " on " + member.name());

@@ -17,7 +17,7 @@ public final class LocalMember {
 
     private static final int EPOCH_BITS = 10;
 
-    private final MembershipView directory;
+    private final MembershipView membership;
 
     private final Timers timers = new Timers();
 
@@ -35,30 +35,30 @@ public final class LocalMember {
      * requests
      */
     public LocalMember(Member self, long firstSequence) {
-        this.directory = new MembershipView(self);
+        this.membership = new MembershipView(self);
         this.sequence = firstSequence;
     }
 
     public MemberId self() {
-        return this.directory.self().id();
+        return this.membership.self().id();
     }
 
-    public MembershipView directory() {
-        return this.directory;
+    public MembershipView membership() {
+        return this.membership;
     }
 
     /** Return whether another member has left or crashed. */
-    public boolean isGone(MemberId member) {
-        return this.directory.isGone(member, this.now);
+    public boolean isDown(MemberId member) {
+        return this.membership.isDown(member, this.now);
     }
 
     /** Return whether this member is handing over its children in order to leave. */
     public boolean isDraining() {
-        return this.directory.self().isLeaving();
+        return this.membership.self().isLeaving();
     }
 
-    public boolean isEldest() {
-        return this.directory.members().getFirst().id().equals(self());
+    public boolean isOldest() {
+        return this.membership.members().getFirst().id().equals(self());
     }
 
     /** Return the queue of children to reconcile. */
@@ -87,7 +87,7 @@ public final class LocalMember {
         return Math.max(1, this.now.toEpochMilli());
     }
 
-    public void itIs(Instant now) {
+    public void setNow(Instant now) {
         this.now = now;
     }
 
@@ -132,30 +132,30 @@ public final class LocalMember {
     }
 
     /** Publish an event to the application. */
-    public void tell(ProcessHubEvent event) {
-        this.outbox.add(new Effect.Tell(event));
+    public void publishEvent(ProcessHubEvent event) {
+        this.outbox.add(new Effect.PublishEvent(event));
     }
 
     /** Log a message at INFO level. */
-    public void note(String what) {
-        this.outbox.add(new Effect.Note(what));
+    public void info(String what) {
+        this.outbox.add(new Effect.LogInfo(what));
     }
 
     /** Log a message at WARN level. */
     public void warn(String what) {
-        this.outbox.add(new Effect.Warning(what));
+        this.outbox.add(new Effect.LogWarning(what));
     }
 
     /**
      * Run an action and report any failure instead of propagating it, so that subsequent
      * work still runs.
      */
-    public void survive(String what, Runnable part) {
+    public void runGuarded(String what, Runnable part) {
         try {
             part.run();
         }
         catch (RuntimeException | Error ex) {
-            this.outbox.add(new Effect.Report(what, ex));
+            this.outbox.add(new Effect.LogFailure(what, ex));
         }
     }
 

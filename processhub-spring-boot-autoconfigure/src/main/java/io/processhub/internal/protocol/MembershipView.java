@@ -35,15 +35,15 @@ public final class MembershipView {
 
     private final Departures departures = new Departures();
 
-    private int mostMembers = 1;
+    private int maxMembers = 1;
 
     /** Other nodes that have not introduced themselves, and when they were first seen. */
     private final Map<String, Instant> silentSince = new HashMap<>();
 
     /** Nodes that joined before this member and left without introducing themselves. */
-    private final Set<String> missedElders = new LinkedHashSet<>();
+    private final Set<String> missedOlderNodes = new LinkedHashSet<>();
 
-    private Instant cameAt = Instant.MAX;
+    private Instant joinedAt = Instant.MAX;
 
     /**
      * Other nodes that run no hub, because they reported so or their member sent a
@@ -51,7 +51,7 @@ public final class MembershipView {
      */
     private final Set<String> absent = new LinkedHashSet<>();
 
-    private volatile boolean acquainted;
+    private volatile boolean allNodesKnown;
 
     /** All nodes, in the order in which they joined. */
     private SequencedSet<String> nodes = new LinkedHashSet<>();
@@ -90,7 +90,7 @@ public final class MembershipView {
     }
 
     public void profile(MemberId id, MemberProfile profile) {
-        this.profiles.keySet().removeIf((known) -> !isHere(known));
+        this.profiles.keySet().removeIf((known) -> !isPresent(known));
         this.profiles.put(id, profile);
     }
 
@@ -130,11 +130,11 @@ public final class MembershipView {
      * Return whether every node has either introduced its member or is known to have
      * none. May be called from any thread.
      */
-    public boolean isAcquainted() {
-        return this.acquainted;
+    public boolean knowsAllNodes() {
+        return this.allNodesKnown;
     }
 
-    public boolean isHere(MemberId id) {
+    public boolean isPresent(MemberId id) {
         return this.roster.has(id);
     }
 
@@ -144,18 +144,18 @@ public final class MembershipView {
      * joined. A newly encountered holder is not down, because its claims may arrive
      * before its hello message.
      */
-    public boolean isGone(MemberId id, Instant now) {
-        return !isHere(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE));
+    public boolean isDown(MemberId id, Instant now) {
+        return !isPresent(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE));
     }
 
     /** Return those of the given members that were present and have left. */
-    public List<MemberId> goneOf(Collection<MemberId> members) {
-        return members.stream().filter((id) -> !isHere(id) && this.departures.has(id)).toList();
+    public List<MemberId> departedOf(Collection<MemberId> members) {
+        return members.stream().filter((id) -> !isPresent(id) && this.departures.has(id)).toList();
     }
 
     /** Return the largest number of members that were present at the same time. */
-    public int mostMembers() {
-        return this.mostMembers;
+    public int maxMembers() {
+        return this.maxMembers;
     }
 
     /** Return when a member left, or {@link Instant#EPOCH} if it was never present. */
@@ -168,7 +168,7 @@ public final class MembershipView {
      * may return with its state, because no other member has taken its address.
      */
     public boolean missesMember(Instant since) {
-        return this.departures.missSomebody(since, this.roster::hasSuccessor);
+        return this.departures.hasLostMember(since, this.roster::hasSuccessor);
     }
 
     /** Return when a member last left. */
@@ -205,7 +205,7 @@ public final class MembershipView {
     }
 
     /** Return the oldest node in the cluster, which may be the local one. */
-    public String eldestNode() {
+    public String oldestNode() {
         return this.nodes.isEmpty() ? this.self.node() : this.nodes.getFirst();
     }
 
@@ -226,7 +226,7 @@ public final class MembershipView {
         if (!this.nodes.containsAll(now)) {
             this.lastArrival = at;
         }
-        this.cameAt = (merged || this.nodes.isEmpty()) ? at : this.cameAt;
+        this.joinedAt = (merged || this.nodes.isEmpty()) ? at : this.joinedAt;
         missSilent(now, at);
         this.nodes = now;
         this.absent.retainAll(now);
@@ -256,9 +256,9 @@ public final class MembershipView {
         Map<String, Instant> missed = new HashMap<>(this.silentSince);
         missed.entrySet()
             .removeIf((node) -> now.contains(node.getKey()) || !at.isBefore(node.getValue().plus(SILENCE)));
-        this.mostMembers = Math.max(this.mostMembers, members().size() + missed.size());
-        missed.values().removeIf((since) -> !since.equals(this.cameAt));
-        this.missedElders.addAll(missed.keySet());
+        this.maxMembers = Math.max(this.maxMembers, members().size() + missed.size());
+        missed.values().removeIf((since) -> !since.equals(this.joinedAt));
+        this.missedOlderNodes.addAll(missed.keySet());
     }
 
     /**
@@ -266,8 +266,8 @@ public final class MembershipView {
      * itself. It may have known more than this member and, if it was only paused, may
      * continue elsewhere.
      */
-    public boolean hasMissedElder() {
-        return !this.missedElders.isEmpty();
+    public boolean hasMissedOlderNode() {
+        return !this.missedOlderNodes.isEmpty();
     }
 
     /**
@@ -276,7 +276,7 @@ public final class MembershipView {
      * @return whether the member is now known
      */
     public boolean introduce(Member member, Instant now) {
-        if (member.id().equals(this.self.id()) || this.departures.hasLeftForGood(member.id())) {
+        if (member.id().equals(this.self.id()) || this.departures.hasLeftPermanently(member.id())) {
             return false;
         }
         Member known = this.byNode.get(member.node());
@@ -287,8 +287,8 @@ public final class MembershipView {
             this.departures.add(known.id(), now);
         }
         this.absent.remove(member.node());
-        this.missedElders.remove(member.node());
-        this.departures.comesBack(member.id(), this.nodes.contains(member.node()));
+        this.missedOlderNodes.remove(member.node());
+        this.departures.markIntroduced(member.id(), this.nodes.contains(member.node()));
         if (member.equals(known)) {
             return true;
         }
@@ -303,7 +303,7 @@ public final class MembershipView {
      * since.
      */
     public boolean saidGoodbye(MemberId member) {
-        return this.departures.saidGoodbye(member.address()) && !isHere(member);
+        return this.departures.saidGoodbye(member.address()) && !isPresent(member);
     }
 
     /** Return whether the member at an address has left gracefully or is leaving. */
@@ -314,7 +314,7 @@ public final class MembershipView {
 
     /** Record that a member has left permanently. */
     public void leave(MemberId id, Instant now) {
-        this.departures.neverComesBack(id, now);
+        this.departures.markLeftPermanently(id, now);
         goodbye(id);
         this.byNode.values()
             .stream()
@@ -355,8 +355,8 @@ public final class MembershipView {
             }
         }
         this.roster = new Roster(here.isEmpty() ? List.of(this.self) : here);
-        this.mostMembers = Math.max(this.mostMembers, members().size());
-        this.acquainted = !this.nodes.isEmpty() && silent().isEmpty();
+        this.maxMembers = Math.max(this.maxMembers, members().size());
+        this.allNodesKnown = !this.nodes.isEmpty() && silent().isEmpty();
     }
 
 }

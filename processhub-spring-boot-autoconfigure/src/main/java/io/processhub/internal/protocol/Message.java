@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * correctness never depends on the delivery of a single message.
  */
 public sealed interface Message
-        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartAnswer, Message.MoveChild,
+        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
         Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
-        Message.Arrived, Message.Rows, Message.Rumours, Message.Digest, Message.SyncRequest, Message.SyncEnd,
+        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
         Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, VotingMessage, CallMessage {
 
     /**
      * The protocol version of this release. Increase it for any behavior or message that
-     * members must not use until all other members support it (see {@link
-     * MembershipView#protocol()}).
+     * members must not use until all other members support it (see
+     * {@link MembershipView#protocol()}).
      */
     int PROTOCOL = 1;
 
@@ -36,13 +36,13 @@ public sealed interface Message
      * Introduces the sender as a member that runs the hub.
      *
      * @param member the sender
-     * @param answer whether this is a reply to another hello, and so needs no reply
+     * @param reply whether this is a reply to another hello, and so needs no reply
      * @param knowsVoters whether the sender knows the voter set, or knows that one exists
      * @param missesMember whether the sender has lost a member that may return
      * @param informed whether the sender has all records that existed when it joined
      * @param profile the sender's settings and pause state
      */
-    record Hello(Member member, boolean answer, boolean knowsVoters, boolean missesMember, boolean informed,
+    record Hello(Member member, boolean reply, boolean knowsVoters, boolean missesMember, boolean informed,
             MemberProfile profile) implements Message {
 
         public Hello(Member member, boolean answer, boolean knowsVoters, boolean missesMember, boolean informed) {
@@ -58,8 +58,8 @@ public sealed interface Message
      * A request to the owner of children to start them.
      *
      * @param replyTo the requesting node
-     * @param request the ID of the request on that node, which also becomes the {@link
-     * ChildRecord#startId()}
+     * @param request the ID of the request on that node, which also becomes the
+     * {@link ChildRecord#startId()}
      * @param hops how often the request has been forwarded
      * @param awaitBuilt whether to respond only after the creation of the beans has
      * succeeded or failed
@@ -84,7 +84,7 @@ public sealed interface Message
     }
 
     /** The response to {@link StartChildren} for some of its children. */
-    record StartAnswer(long request, Map<ChildKey, Claim> started, List<ChildError> errors) implements Message {
+    record StartResponse(long request, Map<ChildKey, Claim> started, List<ChildError> errors) implements Message {
 
         /**
          * The reason for rejecting a start that would undo a stop. The receiver compares
@@ -92,7 +92,7 @@ public sealed interface Message
          */
         public static final String STOPPED = "it was stopped before its start was answered";
 
-        public StartAnswer {
+        public StartResponse {
             started = Collections.unmodifiableMap(new LinkedHashMap<>(started));
             errors = List.copyOf(errors);
         }
@@ -141,8 +141,8 @@ public sealed interface Message
     }
 
     /**
-     * A request to poll a source, apply the result, and respond with {@link
-     * SourcePolled}.
+     * A request to poll a source, apply the result, and respond with
+     * {@link SourcePolled}.
      *
      * @param replyTo the requesting node
      */
@@ -230,10 +230,10 @@ public sealed interface Message
     }
 
     /** Registry records from the sender's view. */
-    record Rows(List<ChildRecord> rows) implements Message {
+    record Records(List<ChildRecord> records) implements Message {
 
-        public Rows {
-            rows = List.copyOf(rows);
+        public Records {
+            records = List.copyOf(records);
         }
     }
 
@@ -241,10 +241,10 @@ public sealed interface Message
      * Gossip with records that were new to the sender. A receiver forwards those that are
      * also new to it.
      */
-    public record Rumours(List<ChildRecord> rows) implements Message {
+    public record GossipRecords(List<ChildRecord> records) implements Message {
 
-        public Rumours {
-            rows = List.copyOf(rows);
+        public GossipRecords {
+            records = List.copyOf(records);
         }
     }
 
@@ -254,10 +254,10 @@ public sealed interface Message
      *
      * @param replyTo the requesting node
      * @param buckets see {@code RegistryView.digest()}
-     * @param answer whether this is a reply to another digest, so that the receiver does
+     * @param reply whether this is a reply to another digest, so that the receiver does
      * not send its own
      */
-    record Digest(String replyTo, List<Long> buckets, boolean answer) implements Message {
+    record Digest(String replyTo, List<Long> buckets, boolean reply) implements Message {
 
         public Digest {
             buckets = List.copyOf(buckets);

@@ -25,14 +25,14 @@ public final class Outbox {
 
     private final List<Effect> effects = new ArrayList<>();
 
-    private final Map<ChildKey, ChildRecord> rows = new LinkedHashMap<>();
+    private final Map<ChildKey, ChildRecord> records = new LinkedHashMap<>();
 
-    private final Map<Caller, Answer> answers = new LinkedHashMap<>();
+    private final Map<Caller, StartOutcomes> responses = new LinkedHashMap<>();
 
     private record Caller(String node, long request) {
     }
 
-    private record Answer(Map<ChildKey, Claim> started, List<ChildError> errors) {
+    private record StartOutcomes(Map<ChildKey, Claim> started, List<ChildError> errors) {
     }
 
     public void add(Effect effect) {
@@ -41,20 +41,20 @@ public final class Outbox {
 
     /** Publish a record that this member has written or discovered. */
     public void publish(ChildRecord row) {
-        this.rows.put(row.key(), row);
+        this.records.put(row.key(), row);
     }
 
     public void started(String node, long request, ChildKey key, Claim claim) {
-        answer(node, request).started().put(key, claim);
+        responseFor(node, request).started().put(key, claim);
     }
 
     public void failed(String node, long request, ChildError error) {
-        answer(node, request).errors().add(error);
+        responseFor(node, request).errors().add(error);
     }
 
-    private Answer answer(String node, long request) {
-        return this.answers.computeIfAbsent(new Caller(node, request),
-                (caller) -> new Answer(new LinkedHashMap<>(), new ArrayList<>()));
+    private StartOutcomes responseFor(String node, long request) {
+        return this.responses.computeIfAbsent(new Caller(node, request),
+                (caller) -> new StartOutcomes(new LinkedHashMap<>(), new ArrayList<>()));
     }
 
     /**
@@ -67,15 +67,15 @@ public final class Outbox {
      */
     public List<Effect> take(Function<List<ChildRecord>, List<Effect>> publisher) {
         List<Effect> taken = new ArrayList<>();
-        if (!this.rows.isEmpty()) {
-            taken.addAll(publisher.apply(List.copyOf(this.rows.values())));
+        if (!this.records.isEmpty()) {
+            taken.addAll(publisher.apply(List.copyOf(this.records.values())));
         }
-        this.answers.forEach((caller, answer) -> taken.add(new Effect.Send(caller.node(),
-                new Message.StartAnswer(caller.request(), answer.started(), answer.errors()))));
+        this.responses.forEach((caller, answer) -> taken.add(new Effect.Send(caller.node(),
+                new Message.StartResponse(caller.request(), answer.started(), answer.errors()))));
         taken.addAll(this.effects);
         this.effects.clear();
-        this.rows.clear();
-        this.answers.clear();
+        this.records.clear();
+        this.responses.clear();
         return taken;
     }
 

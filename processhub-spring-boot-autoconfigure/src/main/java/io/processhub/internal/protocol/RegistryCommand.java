@@ -65,16 +65,16 @@ public sealed interface RegistryCommand {
      * Takes a claim that is free, or whose holder is down.
      *
      * @param expectedEpoch the epoch of the record on which the decision was based
-     * @param gone the holders whose claims are no longer valid
+     * @param downHolders the holders whose claims are no longer valid
      * @param copies the maximum number of claims for the child
-     * @param leastEpoch the minimum epoch of the new claim
+     * @param minEpoch the minimum epoch of the new claim
      * @param error the error text of the new claim
      */
-    record Take(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, Role role, int copies,
-            long leastEpoch, @Nullable String error) implements RegistryCommand {
+    record Take(ChildKey key, long expectedEpoch, Set<MemberId> downHolders, MemberId member, Role role, int copies,
+            long minEpoch, @Nullable String error) implements RegistryCommand {
 
         public Take {
-            gone = Set.copyOf(gone);
+            downHolders = Set.copyOf(downHolders);
         }
 
         public Take(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, Role role, int copies,
@@ -89,11 +89,11 @@ public sealed interface RegistryCommand {
                 return current;
             }
             List<Claim> claims = new ArrayList<>(current.claims());
-            claims.removeIf((claim) -> this.gone.contains(claim.member()));
+            claims.removeIf((claim) -> this.downHolders.contains(claim.member()));
             if (claims.size() >= this.copies) {
                 return current;
             }
-            long epoch = Math.max(current.epoch() + 1, this.leastEpoch);
+            long epoch = Math.max(current.epoch() + 1, this.minEpoch);
             claims.add(new Claim(this.member, epoch, this.role, Claim.State.RUNNING, 1, this.error));
             return changed(current, epoch, claims, 0);
         }
@@ -108,10 +108,10 @@ public sealed interface RegistryCommand {
      * @param epoch the epoch of the holder's claim
      * @param target the new holder, which may be the same member, or {@code null} to
      * release the claim
-     * @param leastEpoch the minimum epoch of the new claim
+     * @param minEpoch the minimum epoch of the new claim
      */
     record Transfer(ChildKey key, MemberId member, long epoch, @Nullable MemberId target,
-            long leastEpoch) implements RegistryCommand {
+            long minEpoch) implements RegistryCommand {
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
@@ -123,7 +123,7 @@ public sealed interface RegistryCommand {
             long next = current.epoch();
             boolean free = claims.stream().noneMatch((claim) -> claim.member().equals(this.target));
             if (this.target != null && !current.isRemoved() && free) {
-                next = Math.max(next + 1, this.leastEpoch);
+                next = Math.max(next + 1, this.minEpoch);
                 claims.add(new Claim(this.target, next, held.role(), Claim.State.RUNNING, 1, held.error()));
             }
             return changed(current, next, claims, current.removedAt());
@@ -136,17 +136,17 @@ public sealed interface RegistryCommand {
      * demotes the previously active replica.
      *
      * @param expectedEpoch the epoch of the record on which the decision was based
-     * @param gone the holders whose claims are no longer valid, or are released by this
-     * command
+     * @param downHolders the holders whose claims are no longer valid, or are released by
+     * this command
      * @param member the member that becomes active
-     * @param leastEpoch the minimum epoch of its claim
+     * @param minEpoch the minimum epoch of its claim
      * @param error the error text of its claim, or {@code null} to leave it unchanged
      */
-    record Promote(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, long leastEpoch,
+    record Promote(ChildKey key, long expectedEpoch, Set<MemberId> downHolders, MemberId member, long minEpoch,
             @Nullable String error) implements RegistryCommand {
 
         public Promote {
-            gone = Set.copyOf(gone);
+            downHolders = Set.copyOf(downHolders);
         }
 
         public Promote(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, long leastEpoch) {
@@ -159,10 +159,10 @@ public sealed interface RegistryCommand {
             if (current == null || held == null || current.isRemoved() || current.epoch() != this.expectedEpoch) {
                 return current;
             }
-            long epoch = Math.max(current.epoch() + 1, this.leastEpoch);
+            long epoch = Math.max(current.epoch() + 1, this.minEpoch);
             List<Claim> claims = current.claims()
                 .stream()
-                .filter((claim) -> claim.equals(held) || !this.gone.contains(claim.member()))
+                .filter((claim) -> claim.equals(held) || !this.downHolders.contains(claim.member()))
                 .map((claim) -> claim.equals(held) ? promoted(held, epoch) : claim.with(Role.PASSIVE))
                 .toList();
             return changed(current, epoch, claims, 0);
@@ -227,7 +227,7 @@ public sealed interface RegistryCommand {
             }
             // Retain the version of a recovered record, which tells the member that takes
             // it over that it was recovered.
-            long version = StoredRow.isRecovered(current) ? current.version() : current.version() + 1;
+            long version = DurableRecords.isRecovered(current) ? current.version() : current.version() + 1;
             return new ChildRecord(this.spec, current.epoch(), version, current.claims(), current.startId(), 0,
                     this.revision);
         }
@@ -292,29 +292,29 @@ public sealed interface RegistryCommand {
      * and created an older one since. A tombstone is restored unchanged, because the next
      * {@link Create} raises the epoch by itself.
      *
-     * @param row the record from the view
-     * @param leastEpoch the minimum epoch for a child that should run; greater than any
+     * @param childRecord the record from the view
+     * @param minEpoch the minimum epoch for a child that should run; greater than any
      * epoch that may have been granted without the sender's knowledge
      */
-    record Restore(ChildRecord row, long leastEpoch) implements RegistryCommand {
+    record Restore(ChildRecord childRecord, long minEpoch) implements RegistryCommand {
 
         @Override
         public ChildKey key() {
-            return this.row.key();
+            return this.childRecord.key();
         }
 
         @Override
         public ChildRecord apply(@Nullable ChildRecord current) {
-            if (current != null && !this.row.isNewerThan(current)) {
+            if (current != null && !this.childRecord.isNewerThan(current)) {
                 return current;
             }
             // Do not raise a tombstone's epoch: it must not supersede a child that was
             // started on the other side of a partition.
-            if (this.row.isRemoved()) {
-                return this.row;
+            if (this.childRecord.isRemoved()) {
+                return this.childRecord;
             }
-            ChildRecord restored = (current == null) ? this.row : this.row.withLaterSpecOf(current);
-            return changed(restored, Math.max(restored.epoch(), this.leastEpoch), restored.claims(), 0);
+            ChildRecord restored = (current == null) ? this.childRecord : this.childRecord.withLaterSpecOf(current);
+            return changed(restored, Math.max(restored.epoch(), this.minEpoch), restored.claims(), 0);
         }
 
     }

@@ -15,33 +15,33 @@ import org.jspecify.annotations.Nullable;
  * @param kind the kind of strategy, such as {@code distribution}
  * @param failures receives the failures
  */
-public record StrategyGuard(String kind, Consumer<Effect.Report> failures) {
+public record StrategyGuard(String kind, Consumer<Effect.LogFailure> failures) {
 
     /** Create a guard for use on the hub's loop, which reports failures as effects. */
     public StrategyGuard(String kind, Outbox outbox) {
-        this(kind, (Consumer<Effect.Report>) outbox::add);
+        this(kind, (Consumer<Effect.LogFailure>) outbox::add);
     }
 
     /** Return the result of the call, or {@code null} if it fails. */
-    public <T> @Nullable T ask(Supplier<T> call) {
+    public <T> @Nullable T invoke(Supplier<T> call) {
         try {
             return Objects.requireNonNull(call.get(), "The strategy returned null");
         }
         catch (RuntimeException | Error ex) {
-            this.failures.accept(new Effect.Report("the " + this.kind + " strategy failed", ex));
+            this.failures.accept(new Effect.LogFailure("the " + this.kind + " strategy failed", ex));
             return null;
         }
     }
 
     /** Return the result of the call, or the fallback if it fails. */
-    public <T> T ask(Supplier<T> call, T fallback) {
-        T result = ask(call);
+    public <T> T invoke(Supplier<T> call, T fallback) {
+        T result = invoke(call);
         return (result != null) ? result : fallback;
     }
 
     /** Return the result of the call, or the fallback if it fails or is not positive. */
     public Duration time(Supplier<Duration> call, Duration fallback) {
-        Duration time = ask(call, fallback);
+        Duration time = invoke(call, fallback);
         return time.isPositive() ? time : fallback;
     }
 

@@ -50,7 +50,7 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     }
 
     /** A context restricted to the given members and the children that they can run. */
-    private record Among(List<Member> members, DistributionContext context) implements DistributionContext {
+    private record RestrictedContext(List<Member> members, DistributionContext context) implements DistributionContext {
 
         @Override
         public int copies() {
@@ -77,14 +77,14 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
 
     }
 
-    private static boolean isOfAll(List<Group> groups, List<Member> members) {
+    private static boolean isUnrestricted(List<Group> groups, List<Member> members) {
         return groups.isEmpty() || groups.size() == 1 && groups.getFirst().members() == members;
     }
 
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
         List<Group> groups = groups(specs, members);
-        return isOfAll(groups, members) ? this.strategy.owners(specs, members, copies) : perGroup(groups,
+        return isUnrestricted(groups, members) ? this.strategy.owners(specs, members, copies) : perGroup(groups,
                 (group) -> this.strategy.owners(group.specs(), group.members(), copies), (spec) -> List.of());
     }
 
@@ -92,8 +92,9 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         List<Member> members = context.members();
         List<Group> groups = groups(specs, members);
-        return isOfAll(groups, members) ? this.strategy.owners(specs, context)
-                : perGroup(groups, (group) -> this.strategy.owners(group.specs(), new Among(group.members(), context)),
+        return isUnrestricted(groups, members) ? this.strategy.owners(specs, context)
+                : perGroup(groups,
+                        (group) -> this.strategy.owners(group.specs(), new RestrictedContext(group.members(), context)),
                         (spec) -> List.of());
     }
 
@@ -101,10 +102,11 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
     public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
         List<Member> members = context.members();
         List<Group> groups = groups(specs, members);
-        if (members.isEmpty() || isOfAll(groups, members)) {
+        if (members.isEmpty() || isUnrestricted(groups, members)) {
             return this.strategy.refusals(specs, context);
         }
-        return perGroup(groups, (group) -> this.strategy.refusals(group.specs(), new Among(group.members(), context)),
+        return perGroup(groups,
+                (group) -> this.strategy.refusals(group.specs(), new RestrictedContext(group.members(), context)),
                 (spec) -> "no member that accepts children has its type '" + spec.type() + "'");
     }
 

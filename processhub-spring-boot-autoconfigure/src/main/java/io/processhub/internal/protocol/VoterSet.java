@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param term the version of this voter set
  * @param voters the addresses of the voters, each with its admission term (the term in
  * which it was added)
- * @param letIn the member that was added at each address; any other member at that
+ * @param admitted the member that was added at each address; any other member at that
  * address must first learn what its predecessor accepted
  * @param quorum the number of votes required, which is more than half of the voters
  * @param resizedTo the cluster size that an operator has set, or 0 if none was set
  * @param floor the value that every epoch granted from now on must exceed, because all
  * voters that knew the earlier epochs may have been lost
  */
-public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String, MemberId> letIn, int quorum,
+public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String, MemberId> admitted, int quorum,
         int resizedTo, long floor) {
 
     public VoterSet {
         voters = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(voters));
-        letIn = Map.copyOf(letIn);
+        admitted = Map.copyOf(admitted);
     }
 
     /**
@@ -37,7 +37,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
      * @param number the number of the {@link ArbiterRecord}
      * @param voters the voters, each with its admission term
      */
-    public static VoterSet ruled(long number, SequencedMap<MemberId, Term> voters, long floor) {
+    public static VoterSet arbitrated(long number, SequencedMap<MemberId, Term> voters, long floor) {
         LinkedHashMap<String, Term> terms = new LinkedHashMap<>();
         Map<String, MemberId> letIn = new HashMap<>();
         voters.forEach((member, term) -> {
@@ -48,7 +48,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /** Return whether this voter set is managed by an arbiter. */
-    public boolean isRuled() {
+    public boolean isArbitrated() {
         return this.term.leader().isEmpty();
     }
 
@@ -62,15 +62,15 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
      * under an arbiter, where only the exact member that was added is a voter.
      */
     public @Nullable Term admission(MemberId member) {
-        return (isRuled() && !hasLetIn(member)) ? null : this.voters.get(member.address());
+        return (isArbitrated() && !hasAdmitted(member)) ? null : this.voters.get(member.address());
     }
 
     /**
      * Return whether this exact member was added, rather than a predecessor at its
      * address.
      */
-    public boolean hasLetIn(MemberId member) {
-        return member.equals(this.letIn.get(member.address()));
+    public boolean hasAdmitted(MemberId member) {
+        return member.equals(this.admitted.get(member.address()));
     }
 
     /**
@@ -87,14 +87,14 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     }
 
     /** Return a copy with the given term, for another proposer to confirm. */
-    public VoterSet in(Term term) {
-        return new VoterSet(term, this.voters, this.letIn, this.quorum, this.resizedTo, this.floor);
+    public VoterSet withTerm(Term term) {
+        return new VoterSet(term, this.voters, this.admitted, this.quorum, this.resizedTo, this.floor);
     }
 
     public VoterSet with(MemberId member, PartitionToleranceStrategy strategy) {
         LinkedHashMap<String, Term> changed = new LinkedHashMap<>(this.voters);
         changed.put(member.address(), this.term.next());
-        Map<String, MemberId> seats = new HashMap<>(this.letIn);
+        Map<String, MemberId> seats = new HashMap<>(this.admitted);
         seats.put(member.address(), member);
         return changed(changed, seats, strategy);
     }
@@ -102,7 +102,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
     public VoterSet without(String address, PartitionToleranceStrategy strategy) {
         LinkedHashMap<String, Term> changed = new LinkedHashMap<>(this.voters);
         changed.remove(address);
-        Map<String, MemberId> seats = new HashMap<>(this.letIn);
+        Map<String, MemberId> seats = new HashMap<>(this.admitted);
         seats.remove(address);
         return changed(changed, seats, strategy);
     }
@@ -135,7 +135,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
      * reach. Under an arbiter every voter knows all grants, so one is sufficient.
      */
     public int majority() {
-        return isRuled() ? 1 : this.voters.size() / 2 + 1;
+        return isArbitrated() ? 1 : this.voters.size() / 2 + 1;
     }
 
     /**

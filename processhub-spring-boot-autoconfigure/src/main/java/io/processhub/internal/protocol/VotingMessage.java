@@ -28,13 +28,13 @@ public sealed interface VotingMessage extends Message {
      * @param replyTo the requesting node
      * @param sequence the number of the request, greater than all previous ones
      * @param term the term of the voter set in which the vote counts
-     * @param electorate that voter set, if the voter may not know it
+     * @param voterSet that voter set, if the voter may not know it
      * @param version the version of the sender's set of held children
      * @param base the version on which the changes are based, or -1 if they list all held
      * children
      * @param changes the epochs of the held children, with 0 for released ones
      */
-    record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet electorate,
+    record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
             long version, long base, Map<ChildKey, Long> changes) implements VotingMessage {
 
         public LeaseRequest {
@@ -49,15 +49,15 @@ public sealed interface VotingMessage extends Message {
      * has a different voter set or lacks the base version of the changes
      * @param contested the children that another member holds, with the epoch that the
      * voter knows
-     * @param stand the voter's status
+     * @param status the voter's status
      * @param lease the voter's own lease duration, for which it reserves a silent
      * holder's children (plus a margin for clock drift); may differ between members
      * during a rolling change of the setting
      */
-    record LeaseAnswer(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested, Stand stand,
-            Duration lease) implements VotingMessage {
+    record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
+            VoterStatus status, Duration lease) implements VotingMessage {
 
-        public LeaseAnswer {
+        public LeaseResponse {
             contested = copy(contested);
         }
     }
@@ -67,10 +67,10 @@ public sealed interface VotingMessage extends Message {
      *
      * @param term the term of its voter set
      * @param promised the first term of the ballot below which it rejects proposals
-     * @param electorate its voter set, if that is later than the requester's
+     * @param voterSet its voter set, if that is later than the requester's
      * @param knowledge how much it knows of the grants made before this voter set
      */
-    record Stand(Term term, Term promised, @Nullable VoterSet electorate, Knowledge knowledge) {
+    record VoterStatus(Term term, Term promised, @Nullable VoterSet voterSet, Knowledge knowledge) {
     }
 
     /** How much a voter knows of earlier grants, in ascending order. */
@@ -102,7 +102,7 @@ public sealed interface VotingMessage extends Message {
      * a handover
      * @param grants the requested epoch for each child
      */
-    record GrantRequest(MemberId asker, String replyTo, long sequence, Term term, @Nullable VoterSet electorate,
+    record GrantRequest(MemberId requester, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
             MemberId holder, Map<ChildKey, Long> grants) implements VotingMessage {
 
         public GrantRequest {
@@ -114,11 +114,11 @@ public sealed interface VotingMessage extends Message {
      * The response to a {@link GrantRequest}. If confirmed, it is a vote for all children
      * except the rejected ones.
      */
-    record GrantAnswer(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Refusal> refused,
-            Stand stand) implements VotingMessage {
+    record GrantResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, GrantRejection> rejected,
+            VoterStatus status) implements VotingMessage {
 
-        public GrantAnswer {
-            refused = copy(refused);
+        public GrantResponse {
+            rejected = copy(rejected);
         }
     }
 
@@ -129,14 +129,14 @@ public sealed interface VotingMessage extends Message {
      * @param waitMillis the time until the current holder's reservation expires, or 0 if
      * there is no holder
      */
-    record Refusal(long epoch, long waitMillis) {
+    record GrantRejection(long epoch, long waitMillis) {
     }
 
     /**
      * Withdraws grants that did not receive enough votes in the request with the given
      * sequence number. The requester will not use them.
      */
-    record GrantWithdrawal(MemberId asker, long sequence, Map<ChildKey, Long> grants) implements VotingMessage {
+    record GrantWithdrawal(MemberId requester, long sequence, Map<ChildKey, Long> grants) implements VotingMessage {
 
         public GrantWithdrawal {
             grants = copy(grants);
@@ -150,15 +150,15 @@ public sealed interface VotingMessage extends Message {
     /**
      * One part of the response to a {@link TableRequest}.
      *
-     * @param stand the voter's status
+     * @param status the voter's status
      * @param floor the epoch at or below which the voter grants and confirms nothing,
      * because the voters that knew those grants may have been lost; 0 if there is no such
      * limit
      */
-    record TableAnswer(MemberId voter, long number, Stand stand, long floor, int part, int parts,
+    record TableResponse(MemberId voter, long number, VoterStatus status, long floor, int part, int parts,
             List<Grant> grants) implements VotingMessage {
 
-        public TableAnswer {
+        public TableResponse {
             grants = List.copyOf(grants);
         }
     }
@@ -189,7 +189,7 @@ public sealed interface VotingMessage extends Message {
      * accepted
      */
     record Promise(MemberId voter, Term ballot, boolean given, Term promised, boolean remembers,
-            @Nullable VoterSet electorate) implements VotingMessage {
+            @Nullable VoterSet voterSet) implements VotingMessage {
     }
 
     /**
@@ -198,7 +198,7 @@ public sealed interface VotingMessage extends Message {
      * @param forced whether the voter set is being reset, for example by an operator,
      * which overrides all promises
      */
-    record Propose(String replyTo, VoterSet electorate, boolean forced) implements VotingMessage {
+    record Propose(String replyTo, VoterSet voterSet, boolean forced) implements VotingMessage {
     }
 
     /**
@@ -207,7 +207,7 @@ public sealed interface VotingMessage extends Message {
      *
      * @param node the sender's node
      */
-    record Unheard(MemberId member, String node) implements VotingMessage {
+    record RemovalRequest(MemberId member, String node) implements VotingMessage {
     }
 
     /** Acknowledges that the sender has accepted the voter set with the given term. */

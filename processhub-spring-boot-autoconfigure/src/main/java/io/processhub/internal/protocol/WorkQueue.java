@@ -34,7 +34,7 @@ public final class WorkQueue {
         keys.reversed().forEach(this.keys::addFirst);
     }
 
-    public void forget(Collection<ChildKey> keys) {
+    public void removeAll(Collection<ChildKey> keys) {
         keys.forEach(this.keys::remove);
     }
 

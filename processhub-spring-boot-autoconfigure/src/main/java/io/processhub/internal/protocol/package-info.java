@@ -1,9 +1,9 @@
 /**
- * The types that all decision logic shares: the coordinator's inputs ({@link
- * CoordinatorInput}) and outputs ({@link Effect}), the messages between members, the
- * registry commands, and the local member's context. The package uses no threads, clock,
- * randomness, Spring or Hazelcast. A registry record is changed only by a {@link
- * RegistryCommand}, each of which is a single compare-and-set.
+ * The types that all decision logic shares: the coordinator's inputs
+ * ({@link CoordinatorInput}) and outputs ({@link Effect}), the messages between members,
+ * the registry commands, and the local member's context. The package uses no threads,
+ * clock, randomness, Spring or Hazelcast. A registry record is changed only by a
+ * {@link RegistryCommand}, each of which is a single compare-and-set.
  * <p>
  * Members of different versions exchange these messages. The documentation of the {@code
  * hazelcast.wire} package describes which changes are compatible. To add a field, append

@@ -6,7 +6,7 @@ import java.time.Instant;
 /**
  * Tracks how long this member may vote without reaching the arbiter. Its vote, and every
  * lease that the vote confirms, must expire before another member can have seen the
- * arbiter record unchanged for the record's timeout (see {@link IdleRulingDetector}). All
+ * arbiter record unchanged for the record's timeout (see {@link IdleRecordDetector}). All
  * times are measured on this member's clock, from when a request was sent.
  */
 final class ArbiterLease {
@@ -69,7 +69,7 @@ final class ArbiterLease {
     }
 
     /** Return the lowest record number to which only the outage time applies. */
-    long firstNormalRuling() {
+    long firstNormalRecord() {
         return this.shortUpTo + 1;
     }
 

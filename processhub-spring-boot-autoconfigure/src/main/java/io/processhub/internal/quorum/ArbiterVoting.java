@@ -23,30 +23,31 @@ final class ArbiterVoting extends Voting {
 
     private final ArbiterLease arbiterLease;
 
-    private final Runnable raised;
+    private final Runnable onFloorRaised;
 
-    private final GrantReading reading;
+    private final GrantReader grantReader;
 
     /**
-     * This member's admission term once it has read the grants, otherwise {@link
-     * Term#NONE}.
+     * This member's admission term once it has read the grants, otherwise
+     * {@link Term#NONE}.
      */
     private Term established = Term.NONE;
 
-    private Instant letInAt = Instant.MAX;
+    private Instant admittedAt = Instant.MAX;
 
     /**
      * Create an instance that does not know a voter set yet.
-     * @param raised called when the epoch floor is raised, which invalidates earlier
-     * grants
+     * @param onFloorRaised called when the epoch floor is raised, which invalidates
+     * earlier grants
      */
-    ArbiterVoting(LocalMember member, LeaseTimes times, GrantTable table, ArbiterLease arbiterLease, Runnable raised) {
+    ArbiterVoting(LocalMember member, LeaseTimes times, GrantTable table, ArbiterLease arbiterLease,
+            Runnable onFloorRaised) {
         super(member, true);
         this.times = times;
         this.table = table;
         this.arbiterLease = arbiterLease;
-        this.raised = raised;
-        this.reading = new GrantReading(member, table, this::term);
+        this.onFloorRaised = onFloorRaised;
+        this.grantReader = new GrantReader(member, table, this::term);
     }
 
     /**
@@ -54,7 +55,7 @@ final class ArbiterVoting extends Voting {
      * needs a valid {@link ArbiterLease}.
      */
     boolean isEstablished() {
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         return present != null && this.established.equals(present.admission(member().self()));
     }
 
@@ -73,42 +74,42 @@ final class ArbiterVoting extends Voting {
     }
 
     @Override
-    VotingMessage.Stand stand(Term asked) {
-        return new VotingMessage.Stand(term(), term(), isBeyond(asked) ? electorate() : null,
+    VotingMessage.VoterStatus status(Term asked) {
+        return new VotingMessage.VoterStatus(term(), term(), isBeyond(asked) ? voterSet() : null,
                 mayVote() ? VotingMessage.Knowledge.ALL : VotingMessage.Knowledge.NONE);
     }
 
     @Override
     boolean adopt(@Nullable VoterSet later, boolean forced) {
-        if (later == null || !later.isRuled() || !later.term().isAfter(term())) {
+        if (later == null || !later.isArbitrated() || !later.term().isAfter(term())) {
             return false;
         }
         if (later.floor() > floor()) {
-            this.raised.run();
+            this.onFloorRaised.run();
         }
         follow(later);
         Term admitted = later.admission(member().self());
         if (!this.established.equals(admitted)) {
             this.established = Term.NONE;
-            this.letInAt = member().now();
-            this.reading.restart();
+            this.admittedAt = member().now();
+            this.grantReader.restart();
             read();
         }
-        note(later);
+        logVoterSet(later);
         return true;
     }
 
     @Override
     void read() {
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         if (present == null || !present.hasVoter(member().self()) || isEstablished()) {
             return;
         }
         if (present.voters().size() > 1) {
-            this.reading.ask(present::hasVoter);
+            this.grantReader.requestGrants(present::hasVoter);
         }
-        else if (isFirst(present) || !member().now().isBefore(this.letInAt.plus(this.times.patience()))) {
-            this.table.forgetUpTo(present.floor());
+        else if (isFirst(present) || !member().now().isBefore(this.admittedAt.plus(this.times.reservationTimeout()))) {
+            this.table.raiseFloor(present.floor());
             establish(present);
         }
     }
@@ -121,11 +122,11 @@ final class ArbiterVoting extends Voting {
     }
 
     @Override
-    void receive(VotingMessage.TableAnswer answer) {
-        adopt(answer.stand().electorate(), false);
-        VoterSet present = electorate();
-        if (this.reading.receive(answer) && present != null && present.hasVoter(member().self()) && !isEstablished()
-                && this.reading.hasReadAll(present)) {
+    void receive(VotingMessage.TableResponse answer) {
+        adopt(answer.status().voterSet(), false);
+        VoterSet present = voterSet();
+        if (this.grantReader.receive(answer) && present != null && present.hasVoter(member().self()) && !isEstablished()
+                && this.grantReader.hasReadAll(present)) {
             establish(present);
         }
     }
@@ -133,7 +134,7 @@ final class ArbiterVoting extends Voting {
     private void establish(VoterSet present) {
         Term admitted = present.admission(member().self());
         this.established = (admitted == null) ? Term.NONE : admitted;
-        member().note("This member is now an active voter.");
+        member().info("This member is now an active voter.");
     }
 
 }

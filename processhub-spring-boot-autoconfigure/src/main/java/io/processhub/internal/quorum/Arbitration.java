@@ -21,11 +21,11 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the voter set through an arbiter outside the cluster. The {@link
- * ArbiterRecord} is replaced by a single compare-and-set, so if two sides of a partition
- * try to evict each other, one succeeds and the other loses its quorum. While all voters
- * can reach each other, the arbiter is contacted only occasionally and may be temporarily
- * unavailable.
+ * Maintains the voter set through an arbiter outside the cluster. The
+ * {@link ArbiterRecord} is replaced by a single compare-and-set, so if two sides of a
+ * partition try to evict each other, one succeeds and the other loses its quorum. While
+ * all voters can reach each other, the arbiter is contacted only occasionally and may be
+ * temporarily unavailable.
  */
 final class Arbitration implements VoterSetManager {
 
@@ -36,9 +36,9 @@ final class Arbitration implements VoterSetManager {
      * Delay before warning about unreachable voters. Members that start together, or that
      * were briefly disconnected, find each other within this time.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration WARNING_DELAY = Duration.ofSeconds(5);
 
-    private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * Exceeds the number of epochs that a child can be granted between two replacements
@@ -60,11 +60,11 @@ final class Arbitration implements VoterSetManager {
 
     private final LongSupplier highestEpoch;
 
-    private final LiveVoterSelector attendance;
+    private final LiveVoterSelector selector;
 
     private final EvictedMembers evicted;
 
-    private final IdleRulingDetector idle;
+    private final IdleRecordDetector idle;
 
     /** The request in flight, or {@code null} if there is none. */
     private @Nullable Request pending;
@@ -76,19 +76,19 @@ final class Arbitration implements VoterSetManager {
     private Duration backoff = Duration.ZERO;
 
     /** When this member sent the last request to which the arbiter responded. */
-    private @Nullable Instant answeredAt;
+    private @Nullable Instant lastResponseAt;
 
-    private @Nullable ArbiterRecord ruling;
+    private @Nullable ArbiterRecord lastRecord;
 
-    private Instant nextQuestion = Instant.MIN;
+    private Instant nextRequestAt = Instant.MIN;
 
     private Instant outsideSince = Instant.MAX;
 
     private boolean forced;
 
-    private boolean explained;
+    private boolean warned;
 
-    private volatile @Nullable String trouble;
+    private volatile @Nullable String arbiterFailure;
 
     /**
      * Create an instance that has not contacted the arbiter yet.
@@ -105,20 +105,20 @@ final class Arbitration implements VoterSetManager {
         this.arbiterLease = arbiterLease;
         this.lease = lease;
         this.highestEpoch = highestEpoch;
-        this.attendance = new LiveVoterSelector(member, times, voting, lease, table, this::look);
+        this.selector = new LiveVoterSelector(member, times, voting, lease, table, this::check);
         this.evicted = new EvictedMembers(member, times, outage);
-        this.idle = new IdleRulingDetector(outage);
+        this.idle = new IdleRecordDetector(outage);
     }
 
-    private record Request(Effect.AskArbiter question, Instant sentAt) {
+    private record Request(Effect.CallArbiter effect, Instant sentAt) {
     }
 
     /**
      * Return a clause that describes why the arbiter is unreachable, or {@code null} if
      * it is reachable. May be called from any thread.
      */
-    @Nullable String trouble() {
-        return this.trouble;
+    @Nullable String arbiterFailure() {
+        return this.arbiterFailure;
     }
 
     /**
@@ -126,40 +126,40 @@ final class Arbitration implements VoterSetManager {
      * other voters have responded.
      */
     boolean hasLostVoter() {
-        return this.voting.isEstablished() && this.attendance.hasLostVoter();
+        return this.voting.isEstablished() && this.selector.hasLostVoter();
     }
 
     @Override
-    public void look() {
-        this.attendance.look();
+    public void check() {
+        this.selector.detectPause();
         boolean inside = this.voting.isEstablished();
-        this.explained &= !inside;
+        this.warned &= !inside;
         this.outsideSince = inside ? Instant.MAX
                 : this.outsideSince.isBefore(this.member.now()) ? this.outsideSince : this.member.now();
-        VoterSet present = this.voting.electorate();
+        VoterSet present = this.voting.voterSet();
         if (present != null) {
             this.evicted.update(LiveVoterSelector.voters(present).keySet());
         }
         if (this.pending != null) {
             return;
         }
-        if (this.answeredAt == null) {
+        if (this.lastResponseAt == null) {
             read();
         }
         else if (inside && present != null) {
-            preside(present);
+            actAsVoter(present);
         }
         else if (!this.member.isDraining()) {
-            standOutside();
+            actAsNonVoter();
         }
     }
 
-    private void preside(VoterSet present) {
+    private void actAsVoter(VoterSet present) {
         this.forced = false;
-        ArbiterRecord last = this.ruling;
+        ArbiterRecord last = this.lastRecord;
         long number = (last == null) ? 0 : last.number();
         Term next = new Term(numberAfter(number), "", 0);
-        SequencedMap<MemberId, Term> voters = this.attendance.next(present, next);
+        SequencedMap<MemberId, Term> voters = this.selector.next(present, next);
         if (isBackingOff()) {
             return;
         }
@@ -171,14 +171,14 @@ final class Arbitration implements VoterSetManager {
         // Promise the short timeout only if the arbiter has responded recently. While the
         // database is down a promise cannot be ended, and a brief pause of one member
         // would stop all children for the rest of the outage.
-        boolean promise = wantsShort && (isShort || !isOver(this.answeredAt, this.times.duration()));
+        boolean promise = wantsShort && (isShort || !isOver(this.lastResponseAt, this.times.duration()));
         // Also rewrite the record if the arbiter has lost the latest one.
         if (number < current || !voters.equals(LiveVoterSelector.voters(present)) || (isShort && !wantsShort)) {
-            ask(new Effect.AskArbiter(number, VoterSet.ruled(next.ballot(), voters, present.floor()),
+            sendRequest(new Effect.CallArbiter(number, VoterSet.arbitrated(next.ballot(), voters, present.floor()),
                     promise ? shorten(current, next.ballot()) : Duration.ZERO));
         }
         else if ((last != null && !last.seen()) || (wantsShort && !isShort) || isDue(isShort)) {
-            ask(new Effect.AskArbiter(number, null, promise ? shorten(current, current) : Duration.ZERO));
+            sendRequest(new Effect.CallArbiter(number, null, promise ? shorten(current, current) : Duration.ZERO));
         }
     }
 
@@ -201,11 +201,11 @@ final class Arbitration implements VoterSetManager {
      * may soon evict a voter, which needs to know that the arbiter is up.
      */
     private boolean isDue(boolean isShort) {
-        if (isShort || this.attendance.hasOverdueVoter()) {
+        if (isShort || this.selector.hasOverdueVoter()) {
             return isOver(this.confirmedAt, this.times.percent(45));
         }
         Duration interval = this.outage.dividedBy(CONFIRMATIONS);
-        interval = (interval.compareTo(LONGEST_INTERVAL) < 0) ? interval : LONGEST_INTERVAL;
+        interval = (interval.compareTo(MAX_INTERVAL) < 0) ? interval : MAX_INTERVAL;
         return isOver(this.confirmedAt, this.lease.isValid() ? interval : this.times.duration());
     }
 
@@ -221,38 +221,38 @@ final class Arbitration implements VoterSetManager {
      * the arbiter.</li>
      * </ul>
      */
-    private void standOutside() {
-        ArbiterRecord last = this.ruling;
+    private void actAsNonVoter() {
+        ArbiterRecord last = this.lastRecord;
         if (!isTurn() || isBackingOff()) {
             return;
         }
-        if (last == null || last.electorate().voters().isEmpty() || this.forced) {
+        if (last == null || last.voterSet().voters().isEmpty() || this.forced) {
             takeOver(last, null);
         }
-        else if (isAnswered(last.electorate())) {
+        else if (isAnyVoterResponsive(last.voterSet())) {
             readSoon();
         }
-        else if (last.seen() && (last.electorate().hasVoter(this.member.self()) || hasDeadVoter(last))) {
+        else if (last.seen() && (last.voterSet().hasVoter(this.member.self()) || hasDeadVoter(last))) {
             takeOver(last, null);
         }
         else if (this.idle.isExpired(this.member.now())) {
             takeOver(last, last.confirmedAt());
         }
         else {
-            explain(last.electorate());
+            warnUnreachableVoters(last.voterSet());
             readSoon();
         }
     }
 
-    private void explain(VoterSet electorate) {
-        if (!this.explained && isOver(this.outsideSince, PATIENCE)) {
-            this.explained = true;
+    private void warnUnreachableVoters(VoterSet electorate) {
+        if (!this.warned && isOver(this.outsideSince, WARNING_DELAY)) {
+            this.warned = true;
             this.member.warn("None of the voters in the arbiter's record for this hub is reachable: "
-            + LiveVoterSelector.voters(electorate).keySet()
-            + ". If they are running, check the network and whether another cluster shares the database."
-            + " Children will start on this member once those voters have not contacted the arbiter for "
-            + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
-            + " or after resetClusterSize is called.");
+                    + LiveVoterSelector.voters(electorate).keySet()
+                    + ". If they are running, check the network and whether another cluster shares the database."
+                    + " Children will start on this member once those voters have not contacted the arbiter for "
+                    + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
+                    + " or after resetClusterSize is called.");
         }
     }
 
@@ -261,7 +261,7 @@ final class Arbitration implements VoterSetManager {
      * older member, so that the oldest acts first.
      */
     private boolean isTurn() {
-        List<MemberId> staying = this.member.directory().staying().stream().map(Member::id).toList();
+        List<MemberId> staying = this.member.membership().staying().stream().map(Member::id).toList();
         return isOver(this.outsideSince,
                 this.times.duration().multipliedBy(Math.max(0, staying.indexOf(this.member.self()))));
     }
@@ -270,15 +270,15 @@ final class Arbitration implements VoterSetManager {
      * Return whether a voter has responded recently, or the voters have not had enough
      * time to respond.
      */
-    private boolean isAnswered(VoterSet electorate) {
+    private boolean isAnyVoterResponsive(VoterSet electorate) {
         Duration patience = this.times.duration().multipliedBy(2);
-        boolean met = this.member.directory().isAcquainted()
-                || isOver(this.member.directory().lastArrival(), MembershipView.SILENCE);
+        boolean met = this.member.membership().knowsAllNodes()
+                || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
         return !met || !isOver(this.outsideSince, patience)
                 || LiveVoterSelector.voters(electorate)
                     .keySet()
                     .stream()
-                    .anyMatch((voter) -> !isOver(this.lease.heard(voter), patience));
+                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), patience));
     }
 
     /**
@@ -288,7 +288,7 @@ final class Arbitration implements VoterSetManager {
      * member that has since been replaced.
      */
     private boolean hasDeadVoter(ArbiterRecord last) {
-        return !this.idle.hasChanged() && this.attendance.hasPredecessor(last.electorate());
+        return !this.idle.hasChanged() && this.selector.hasPredecessor(last.voterSet());
     }
 
     private void takeOver(@Nullable ArbiterRecord last, @Nullable Instant unlessConfirmedSince) {
@@ -297,7 +297,7 @@ final class Arbitration implements VoterSetManager {
         long next = numberAfter(number);
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
         voters.put(this.member.self(), new Term(next, "", 0));
-        ask(new Effect.AskArbiter(number, VoterSet.ruled(next, voters, floor(last)), Duration.ZERO,
+        sendRequest(new Effect.CallArbiter(number, VoterSet.arbitrated(next, voters, floor(last)), Duration.ZERO,
                 unlessConfirmedSince));
     }
 
@@ -307,7 +307,7 @@ final class Arbitration implements VoterSetManager {
      * the earlier side would not notice that it had been replaced.
      */
     private long numberAfter(long number) {
-        long least = Math.max(this.member.freshEpoch(), this.arbiterLease.firstNormalRuling());
+        long least = Math.max(this.member.freshEpoch(), this.arbiterLease.firstNormalRecord());
         return Math.max(least, Math.max(number, this.voting.term().ballot()) + 1);
     }
 
@@ -318,40 +318,40 @@ final class Arbitration implements VoterSetManager {
      */
     private long floor(@Nullable ArbiterRecord last) {
         if (last == null) {
-            return (this.voting.electorate() == null) ? 0 : this.member.freshEpoch();
+            return (this.voting.voterSet() == null) ? 0 : this.member.freshEpoch();
         }
         // The previous floor is ahead of both clocks if the arbiter's clock has since
         // stepped back.
         return Math.max(this.highestEpoch.getAsLong(),
-                Math.max(last.electorate().floor() + EPOCH_GAP, LocalMember.epochAt(last.at())));
+                Math.max(last.voterSet().floor() + EPOCH_GAP, LocalMember.epochAt(last.readAt())));
     }
 
     private void readSoon() {
-        if (isOver(this.answeredAt, this.times.duration().dividedBy(2))) {
+        if (isOver(this.lastResponseAt, this.times.duration().dividedBy(2))) {
             read();
         }
     }
 
     private void read() {
         if (!isBackingOff()) {
-            ask(new Effect.AskArbiter(-1, null, Duration.ZERO));
+            sendRequest(new Effect.CallArbiter(-1, null, Duration.ZERO));
         }
     }
 
-    private void ask(Effect.AskArbiter question) {
+    private void sendRequest(Effect.CallArbiter question) {
         this.pending = new Request(question, this.member.now());
         this.member.outbox().add(question);
     }
 
     private boolean isBackingOff() {
-        return this.member.now().isBefore(this.nextQuestion);
+        return this.member.now().isBefore(this.nextRequestAt);
     }
 
     /** Delay the next request: by a quarter of a lease at first, by one lease at most. */
     private void backOff() {
         Duration doubled = this.backoff.isZero() ? this.times.interval() : this.backoff.multipliedBy(2);
         this.backoff = (doubled.compareTo(this.times.duration()) < 0) ? doubled : this.times.duration();
-        this.nextQuestion = this.member.now().plus(this.backoff);
+        this.nextRequestAt = this.member.now().plus(this.backoff);
     }
 
     private boolean isOver(@Nullable Instant since, Duration patience) {
@@ -359,31 +359,31 @@ final class Arbitration implements VoterSetManager {
     }
 
     /** Handle the arbiter's response, or the failure of the request. */
-    void receive(CoordinatorInput.Ruled answer) {
+    void receive(CoordinatorInput.ArbiterResponse answer) {
         Request request = this.pending;
         this.pending = null;
         if (answer.failure() != null) {
-            missed(answer.failure());
+            onFailure(answer.failure());
         }
         else if (request != null) {
-            answered(answer.ruling(), request);
-            look();
+            onResponse(answer.arbiterRecord(), request);
+            check();
         }
     }
 
-    private void answered(@Nullable ArbiterRecord last, Request request) {
-        if (this.trouble != null) {
-            this.trouble = null;
-            this.member.note("The arbiter is reachable again.");
+    private void onResponse(@Nullable ArbiterRecord last, Request request) {
+        if (this.arbiterFailure != null) {
+            this.arbiterFailure = null;
+            this.member.info("The arbiter is reachable again.");
         }
-        Effect.AskArbiter question = request.question();
+        Effect.CallArbiter question = request.effect();
         boolean voted = this.voting.mayVote();
         long number = (last == null) ? 0 : last.number();
-        this.answeredAt = request.sentAt();
-        this.ruling = last;
+        this.lastResponseAt = request.sentAt();
+        this.lastRecord = last;
         this.idle.observe(last, request.sentAt(), this.member.now());
         if (last != null) {
-            adopt(last.electorate());
+            adopt(last.voterSet());
         }
         this.arbiterLease.read(number, this.voting.term().ballot(), request.sentAt());
         boolean same = number == question.number();
@@ -401,42 +401,42 @@ final class Arbitration implements VoterSetManager {
             this.backoff = Duration.ZERO;
         }
         if (!voted && this.voting.mayVote()) {
-            this.lease.askSoon();
+            this.lease.renewSoon();
         }
     }
 
-    private void missed(String failure) {
+    private void onFailure(String failure) {
         backOff();
-        if (this.trouble == null && this.voting.isEstablished()
+        if (this.arbiterFailure == null && this.voting.isEstablished()
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
             this.member.warn("The arbiter is unreachable (" + failure
-            + "). An evicted member may take over, so children on this member will stop within three times"
-            + " processhub.lease-duration and restart when the arbiter is reachable again.");
+                    + "). An evicted member may take over, so children on this member will stop within three times"
+                    + " processhub.lease-duration and restart when the arbiter is reachable again.");
         }
-        else if (this.trouble == null) {
+        else if (this.arbiterFailure == null) {
             this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "
-            + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage)."
-            + " If a member fails in the meantime, its children cannot be taken over.");
+                    + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage)."
+                    + " If a member fails in the meantime, its children cannot be taken over.");
         }
-        this.trouble = failure;
+        this.arbiterFailure = failure;
     }
 
     private void adopt(VoterSet electorate) {
         if (this.voting.adopt(electorate, false)) {
-            this.lease.askSoon();
+            this.lease.renewSoon();
         }
     }
 
     @Override
     public void receive(VotingMessage.Propose propose) {
-        adopt(propose.electorate());
+        adopt(propose.voterSet());
     }
 
     @Override
-    public void tell(String node) {
-        VoterSet present = this.voting.electorate();
+    public void sendVoterSet(String node) {
+        VoterSet present = this.voting.voterSet();
         if (present != null) {
-            this.member.send(node, new VotingMessage.Propose(this.member.directory().self().node(), present, false));
+            this.member.send(node, new VotingMessage.Propose(this.member.membership().self().node(), present, false));
         }
     }
 
@@ -451,18 +451,18 @@ final class Arbitration implements VoterSetManager {
      * children. The request empties the voter set. There is no request if other members
      * remain, because they remove this member.
      */
-    List<Effect> farewell() {
-        ArbiterRecord last = this.ruling;
-        boolean stay = this.member.directory()
+    List<Effect> shutdownEffects() {
+        ArbiterRecord last = this.lastRecord;
+        boolean stay = this.member.membership()
             .staying()
             .stream()
             .anyMatch((other) -> !other.id().equals(this.member.self()));
         if (last == null || stay || !this.voting.isEstablished()
-                || !this.voting.term().equals(last.electorate().term())) {
+                || !this.voting.term().equals(last.voterSet().term())) {
             return List.of();
         }
-        VoterSet nobody = VoterSet.ruled(last.number() + 1, new LinkedHashMap<>(), this.highestEpoch.getAsLong());
-        return List.of(new Effect.AskArbiter(last.number(), nobody, Duration.ZERO));
+        VoterSet nobody = VoterSet.arbitrated(last.number() + 1, new LinkedHashMap<>(), this.highestEpoch.getAsLong());
+        return List.of(new Effect.CallArbiter(last.number(), nobody, Duration.ZERO));
     }
 
 }

@@ -42,7 +42,7 @@ final class EvictedMembers {
     /** Record the current voters. Must be called periodically. */
     void update(Collection<MemberId> voters) {
         Instant now = this.member.now();
-        MembershipView directory = this.member.directory();
+        MembershipView directory = this.member.membership();
         // Include the previous voters, so that an eviction counts from when it is
         // noticed.
         this.previousVoters.forEach((voter) -> this.lastVoted.put(voter, now));
@@ -72,8 +72,8 @@ final class EvictedMembers {
      * whose connections close much sooner than a member that is merely silent.
      */
     private boolean hasCrashed(MemberId former, Instant evictedAt) {
-        MembershipView directory = this.member.directory();
-        return !directory.isHere(former)
+        MembershipView directory = this.member.membership();
+        return !directory.isPresent(former)
                 && directory.departure(former).isBefore(evictedAt.plus(this.times.percent(50)));
     }
 

@@ -23,7 +23,7 @@ final class GrantEntry {
      * Sequence number of the holder's request for this grant, or 0 if another member
      * requested it.
      */
-    long asked;
+    long requestSequence;
 
     @Nullable GrantEntry before;
 

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The grants of one voter: for each child, its current or last holder and the epoch. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
- * to other members once it has been silent for longer than {@link LeaseTimes#patience()},
- * but never earlier.
+ * to other members once it has been silent for longer than
+ * {@link LeaseTimes#reservationTimeout()}, but never earlier.
  */
 public final class GrantTable {
 
-    private final Duration patience;
+    private final Duration reservationTimeout;
 
     private final Map<ChildKey, GrantEntry> entries = new LinkedHashMap<>();
 
@@ -31,8 +31,8 @@ public final class GrantTable {
 
     private long floor;
 
-    GrantTable(Duration patience) {
-        this.patience = patience;
+    GrantTable(Duration reservationTimeout) {
+        this.reservationTimeout = reservationTimeout;
     }
 
     /** The state of a member that holds or requests children. */
@@ -44,7 +44,7 @@ public final class GrantTable {
 
         private long version = -1;
 
-        private Instant heard = Instant.MIN;
+        private Instant renewedAt = Instant.MIN;
 
         /**
          * Children that this member reports as its own, but that this voter reserves for
@@ -62,18 +62,18 @@ public final class GrantTable {
      * Reserve the requested children that are available, and return the rejections for
      * the others.
      */
-    Map<ChildKey, VotingMessage.Refusal> grant(VotingMessage.GrantRequest request, Instant now) {
-        Map<ChildKey, VotingMessage.Refusal> refused = new LinkedHashMap<>();
-        if (request.sequence() > holder(request.asker()).withdrawn) {
+    Map<ChildKey, VotingMessage.GrantRejection> grant(VotingMessage.GrantRequest request, Instant now) {
+        Map<ChildKey, VotingMessage.GrantRejection> refused = new LinkedHashMap<>();
+        if (request.sequence() > holder(request.requester()).withdrawn) {
             request.grants().forEach((key, epoch) -> {
                 if (!grant(key, epoch, request, now)) {
-                    refused.put(key, new VotingMessage.Refusal(Math.max(this.floor, epochOf(key)),
+                    refused.put(key, new VotingMessage.GrantRejection(Math.max(this.floor, epochOf(key)),
                             millisLeft(this.entries.get(key), now)));
                 }
             });
         }
         else {
-            request.grants().keySet().forEach((key) -> refused.put(key, new VotingMessage.Refusal(0, 0)));
+            request.grants().keySet().forEach((key) -> refused.put(key, new VotingMessage.GrantRejection(0, 0)));
         }
         return refused;
     }
@@ -84,22 +84,22 @@ public final class GrantTable {
         }
         GrantEntry entry = this.entries.get(key);
         boolean own = entry != null && !entry.free
-                && (entry.isOf(request.holder()) || entry.isOf(request.asker()) && epoch > entry.epoch);
+                && (entry.isOf(request.holder()) || entry.isOf(request.requester()) && epoch > entry.epoch);
         boolean open = entry == null || entry.free || own || millisLeft(entry, now) == 0;
         if (!open || entry != null && !entry.allows(request.holder(), epoch)) {
             return false;
         }
         if (entry == null || entry.free || !entry.isOf(request.holder()) || entry.epoch != epoch) {
-            put(key, asked(request, new GrantEntry(request.holder(), epoch, now, entry)));
+            put(key, withRequestSequence(request, new GrantEntry(request.holder(), epoch, now, entry)));
         }
         else if (!entry.firm) {
-            put(key, asked(request, new GrantEntry(request.holder(), epoch, now, entry.before)));
+            put(key, withRequestSequence(request, new GrantEntry(request.holder(), epoch, now, entry.before)));
         }
         return true;
     }
 
-    private static GrantEntry asked(VotingMessage.GrantRequest request, GrantEntry entry) {
-        entry.asked = request.asker().equals(request.holder()) ? request.sequence() : 0;
+    private static GrantEntry withRequestSequence(VotingMessage.GrantRequest request, GrantEntry entry) {
+        entry.requestSequence = request.requester().equals(request.holder()) ? request.sequence() : 0;
         return entry;
     }
 
@@ -119,8 +119,8 @@ public final class GrantTable {
         if (entry == null || entry.free) {
             return 0;
         }
-        Instant heard = (entry.held() != null) ? holder(entry.holder).heard : entry.since;
-        Instant end = (entry.since.isAfter(heard) ? entry.since : heard).plus(this.patience);
+        Instant heard = (entry.held() != null) ? holder(entry.holder).renewedAt : entry.since;
+        Instant end = (entry.since.isAfter(heard) ? entry.since : heard).plus(this.reservationTimeout);
         return now.isBefore(end) ? Duration.between(now, end).toMillis() + 1 : 0;
     }
 
@@ -129,12 +129,12 @@ public final class GrantTable {
      * for a later request are not affected.
      */
     void withdraw(VotingMessage.GrantWithdrawal withdrawal) {
-        Holder asker = holder(withdrawal.asker());
+        Holder asker = holder(withdrawal.requester());
         asker.withdrawn = Math.max(asker.withdrawn, withdrawal.sequence());
         withdrawal.grants().forEach((key, epoch) -> {
             GrantEntry entry = this.entries.get(key);
-            if (entry == null || entry.firm || entry.free || entry.epoch != epoch || !entry.isOf(withdrawal.asker())
-                    || entry.asked > withdrawal.sequence()) {
+            if (entry == null || entry.firm || entry.free || entry.epoch != epoch || !entry.isOf(withdrawal.requester())
+                    || entry.requestSequence > withdrawal.sequence()) {
                 return;
             }
             if (entry.before == null) {
@@ -159,12 +159,12 @@ public final class GrantTable {
         holder.sequence = request.sequence();
         holder.version = request.version();
         if (request.base() < 0) {
-            forgetOthers(request);
+            releaseUnlisted(request);
             holder.contested.clear();
         }
         request.changes().forEach((key, epoch) -> holder.contested.put(key, epoch));
         holder.contested.entrySet().removeIf((held) -> register(request.holder(), held.getKey(), held.getValue(), now));
-        holder.heard = now;
+        holder.renewedAt = now;
         Map<ChildKey, Long> contested = new LinkedHashMap<>();
         holder.contested.keySet().forEach((key) -> contested.put(key, epochOf(key)));
         return contested;
@@ -182,9 +182,9 @@ public final class GrantTable {
     }
 
     /** Return when this voter last renewed a member's lease. */
-    Instant heard(MemberId member) {
+    Instant lastRenewal(MemberId member) {
         Holder holder = this.holders.get(member);
-        return (holder == null) ? Instant.MIN : holder.heard;
+        return (holder == null) ? Instant.MIN : holder.renewedAt;
     }
 
     /**
@@ -227,7 +227,7 @@ public final class GrantTable {
         return false;
     }
 
-    private void forgetOthers(VotingMessage.LeaseRequest request) {
+    private void releaseUnlisted(VotingMessage.LeaseRequest request) {
         this.entries.forEach((key, entry) -> {
             boolean asked = entry.isOf(request.holder()) && !entry.firm;
             if (request.changes().containsKey(key)) {
@@ -243,7 +243,7 @@ public final class GrantTable {
     }
 
     /** Release all grants of a member that is permanently down. */
-    void gone(MemberId member) {
+    void releaseAll(MemberId member) {
         this.entries.values().forEach((entry) -> entry.free(member));
         this.holders.remove(member);
     }
@@ -252,7 +252,7 @@ public final class GrantTable {
      * Raise the epoch floor, so that nothing is confirmed or granted at or below the
      * given epoch. Used when earlier grants are not known for certain.
      */
-    void forgetUpTo(long epoch) {
+    void raiseFloor(long epoch) {
         this.floor = Math.max(this.floor, epoch);
     }
 
@@ -289,7 +289,7 @@ public final class GrantTable {
      * Merge another voter's grants, treating their holders as if they had just renewed
      * their leases.
      */
-    void learn(List<VotingMessage.Grant> grants, Instant now) {
+    void merge(List<VotingMessage.Grant> grants, Instant now) {
         for (VotingMessage.Grant grant : grants) {
             GrantEntry known = this.entries.get(grant.key());
             MemberId holder = (grant.holder() == null) ? new MemberId("nobody") : grant.holder();
@@ -312,14 +312,14 @@ public final class GrantTable {
      * belong to children that are no longer known. Also purge members that have no
      * entries and have been silent since that time.
      */
-    public void forget(Instant before, Predicate<ChildKey> known) {
+    public void purge(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()
             .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
                     && !known.test(entry.getKey()));
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
         this.holders.entrySet()
-            .removeIf((holder) -> !needed.contains(holder.getKey()) && holder.getValue().heard.isBefore(before));
+            .removeIf((holder) -> !needed.contains(holder.getKey()) && holder.getValue().renewedAt.isBefore(before));
     }
 
 }

@@ -30,7 +30,7 @@ public final class Grants {
      * Offset between the retries of competing members. Longer than a request's round
      * trip.
      */
-    private static final Duration TURN = Duration.ofMillis(50);
+    private static final Duration RETRY_OFFSET = Duration.ofMillis(50);
 
     private final LocalMember member;
 
@@ -40,15 +40,15 @@ public final class Grants {
 
     private final Lease lease;
 
-    private final ChildrenHere children;
+    private final GrantConsumer children;
 
-    private final Map<ChildKey, Long> wanted = new LinkedHashMap<>();
+    private final Map<ChildKey, Long> toRequest = new LinkedHashMap<>();
 
     private final Map<MemberId, Map<ChildKey, Long>> handing = new LinkedHashMap<>();
 
-    private final Map<Long, Ask> open = new LinkedHashMap<>();
+    private final Map<Long, GrantRound> open = new LinkedHashMap<>();
 
-    private final Set<ChildKey> asked = new HashSet<>();
+    private final Set<ChildKey> inFlight = new HashSet<>();
 
     private final Map<ChildKey, Instant> notBefore = new HashMap<>();
 
@@ -60,7 +60,7 @@ public final class Grants {
     /** Children whose grants were looked up in the current loop iteration. */
     private final Set<ChildKey> used = new HashSet<>();
 
-    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, ChildrenHere children) {
+    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantConsumer children) {
         this.member = member;
         this.times = times;
         this.voting = voting;
@@ -72,7 +72,7 @@ public final class Grants {
     }
 
     /** A grant request that was sent to all voters, and the votes received so far. */
-    private static final class Ask {
+    private static final class GrantRound {
 
         private final Instant sentAt;
 
@@ -86,9 +86,9 @@ public final class Grants {
 
         private final Map<ChildKey, Integer> refusals = new HashMap<>();
 
-        private long longestWait;
+        private long maxWaitMillis;
 
-        Ask(Instant sentAt, Term term, MemberId holder, Map<ChildKey, Long> grants) {
+        GrantRound(Instant sentAt, Term term, MemberId holder, Map<ChildKey, Long> grants) {
             this.sentAt = sentAt;
             this.term = term;
             this.holder = holder;
@@ -111,8 +111,8 @@ public final class Grants {
         if (held > above) {
             return this.lease.covers(key) ? held : 0;
         }
-        if (mayAsk(key)) {
-            this.wanted.put(key, Math.max(preferred, floor(key) + 1));
+        if (mayRequest(key)) {
+            this.toRequest.put(key, Math.max(preferred, floor(key) + 1));
         }
         return 0;
     }
@@ -136,7 +136,7 @@ public final class Grants {
     /**
      * Return whether the last request for a child failed and is waiting to be retried.
      */
-    public boolean isRefused(ChildKey key) {
+    public boolean isAwaitingRetry(ChildKey key) {
         return this.notBefore.containsKey(key);
     }
 
@@ -145,7 +145,7 @@ public final class Grants {
      * is no such grant yet, request one and return 0. The child must already have
      * stopped.
      */
-    public long epochToHand(ChildKey key, MemberId to, long above) {
+    public long epochForHandover(ChildKey key, MemberId to, long above) {
         if (!this.voting.isRequired()) {
             return above + 1;
         }
@@ -154,7 +154,7 @@ public final class Grants {
                 && isFresh(done)) {
             return done.epoch();
         }
-        if (mayAsk(key)) {
+        if (mayRequest(key)) {
             long epoch = Math.max(above, Math.max(floor(key), this.lease.epochOf(key)));
             this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
             // From now on the voters may reserve the child for the other member, even if
@@ -172,8 +172,9 @@ public final class Grants {
         return Math.max(this.floors.getOrDefault(key, 0L), this.voting.floor());
     }
 
-    private boolean mayAsk(ChildKey key) {
-        return !this.asked.contains(key) && !this.member.now().isBefore(this.notBefore.getOrDefault(key, Instant.MIN));
+    private boolean mayRequest(ChildKey key) {
+        return !this.inFlight.contains(key)
+                && !this.member.now().isBefore(this.notBefore.getOrDefault(key, Instant.MIN));
     }
 
     /** Release the grants of those given children that no longer need them. */
@@ -182,7 +183,7 @@ public final class Grants {
             return;
         }
         for (ChildKey key : settled) {
-            if (!this.used.contains(key) && !this.asked.contains(key) && !isRefused(key)) {
+            if (!this.used.contains(key) && !this.inFlight.contains(key) && !isAwaitingRetry(key)) {
                 this.floors.remove(key);
                 this.handed.computeIfPresent(key, (k, grant) -> isFresh(grant) ? grant : null);
             }
@@ -195,10 +196,10 @@ public final class Grants {
 
     /** Send the requests that were collected in the current loop iteration. */
     void flush() {
-        askOthers();
-        send(this.member.self(), this.wanted);
+        expireOutdatedRequests();
+        send(this.member.self(), this.toRequest);
         this.handing.forEach(this::send);
-        this.wanted.clear();
+        this.toRequest.clear();
         this.handing.clear();
     }
 
@@ -206,7 +207,7 @@ public final class Grants {
      * Under an arbiter, expire the requests of an earlier voter set so that they are
      * retried. All voters must respond, and one of the recipients may have been evicted.
      */
-    private void askOthers() {
+    private void expireOutdatedRequests() {
         Term present = this.voting.term();
         List.copyOf(this.open.entrySet())
             .stream()
@@ -215,54 +216,54 @@ public final class Grants {
     }
 
     private void send(MemberId holder, Map<ChildKey, Long> grants) {
-        VoterSet electorate = this.voting.electorate();
+        VoterSet electorate = this.voting.voterSet();
         if (electorate == null) {
             return;
         }
         for (List<Map.Entry<ChildKey, Long>> chunk : Outbox.chunks(List.copyOf(grants.entrySet()))) {
             Map<ChildKey, Long> part = new LinkedHashMap<>();
             chunk.forEach((grant) -> part.put(grant.getKey(), grant.getValue()));
-            send(electorate, new Ask(this.member.now(), electorate.term(), holder, part));
+            send(electorate, new GrantRound(this.member.now(), electorate.term(), holder, part));
         }
     }
 
-    private void send(VoterSet electorate, Ask ask) {
+    private void send(VoterSet electorate, GrantRound ask) {
         long sequence = this.member.nextSequence();
         this.open.put(sequence, ask);
-        this.asked.addAll(ask.grants.keySet());
+        this.inFlight.addAll(ask.grants.keySet());
         for (Member voter : this.voting.voters()) {
             this.member.send(voter.node(),
-                    new VotingMessage.GrantRequest(this.member.self(), this.member.directory().self().node(), sequence,
+                    new VotingMessage.GrantRequest(this.member.self(), this.member.membership().self().node(), sequence,
                             electorate.term(), electorate, ask.holder, ask.grants));
         }
-        Duration answerTime = this.times.answerTime();
+        Duration answerTime = this.times.responseTimeout();
         this.member.later(answerTime, () -> expire(sequence));
     }
 
-    void receive(VotingMessage.GrantAnswer answer) {
-        Ask ask = this.open.get(answer.sequence());
-        if (this.voting.adopt(answer.stand().electorate(), false)) {
-            this.lease.askSoon();
+    void receive(VotingMessage.GrantResponse answer) {
+        GrantRound ask = this.open.get(answer.sequence());
+        if (this.voting.adopt(answer.status().voterSet(), false)) {
+            this.lease.renewSoon();
         }
-        VoterSet electorate = this.voting.electorate();
+        VoterSet electorate = this.voting.voterSet();
         if (ask == null || electorate == null || !answer.confirmed() || isLate(ask)
                 || !ask.term.equals(electorate.term())) {
             return;
         }
         ask.votes.put(answer.voter().address(), true);
-        answer.refused().forEach((key, refusal) -> {
+        answer.rejected().forEach((key, refusal) -> {
             ask.refusals.merge(key, 1, Integer::sum);
             this.floors.merge(key, refusal.epoch(), Math::max);
-            ask.longestWait = Math.max(ask.longestWait, refusal.waitMillis());
+            ask.maxWaitMillis = Math.max(ask.maxWaitMillis, refusal.waitMillis());
         });
         count(answer.sequence(), ask, electorate);
     }
 
-    private boolean isLate(Ask ask) {
-        return this.member.now().isAfter(ask.sentAt.plus(this.times.answerTime()));
+    private boolean isLate(GrantRound ask) {
+        return this.member.now().isAfter(ask.sentAt.plus(this.times.responseTimeout()));
     }
 
-    private void count(long sequence, Ask ask, VoterSet electorate) {
+    private void count(long sequence, GrantRound ask, VoterSet electorate) {
         int votes = electorate.count(ask.votes);
         List<ChildKey> granted = new ArrayList<>();
         List<ChildKey> refused = new ArrayList<>();
@@ -280,18 +281,18 @@ public final class Grants {
             }
         });
         granted.forEach((key) -> granted(ask, key));
-        refuse(sequence, ask, refused, pause(ask));
+        withdrawAndRetry(sequence, ask, refused, retryDelay(ask));
         if (this.voting.voters().stream().allMatch((voter) -> ask.votes.containsKey(voter.id().address()))) {
-            refuse(sequence, ask, undecided, turn());
+            withdrawAndRetry(sequence, ask, undecided, splitVoteDelay());
         }
         if (ask.grants.isEmpty()) {
             this.open.remove(sequence);
         }
     }
 
-    private void granted(Ask ask, ChildKey key) {
+    private void granted(GrantRound ask, ChildKey key) {
         long epoch = Objects.requireNonNull(ask.grants.remove(key));
-        this.asked.remove(key);
+        this.inFlight.remove(key);
         this.floors.remove(key);
         this.notBefore.remove(key);
         if (ask.holder.equals(this.member.self())) {
@@ -308,23 +309,23 @@ public final class Grants {
      * members in different orders, so each member uses a different delay to avoid another
      * collision.
      */
-    private Duration turn() {
-        List<MemberId> members = this.member.directory().members().stream().map(Member::id).toList();
-        return TURN.multipliedBy(members.indexOf(this.member.self()) + 1L);
+    private Duration splitVoteDelay() {
+        List<MemberId> members = this.member.membership().members().stream().map(Member::id).toList();
+        return RETRY_OFFSET.multipliedBy(members.indexOf(this.member.self()) + 1L);
     }
 
     /**
      * Return the retry delay after a rejection: the time until the current holder's
      * reservation expires, but at most one renewal interval.
      */
-    private Duration pause(Ask ask) {
+    private Duration retryDelay(GrantRound ask) {
         Duration longest = this.times.interval();
-        Duration wait = Duration.ofMillis(Math.max(10, ask.longestWait));
+        Duration wait = Duration.ofMillis(Math.max(10, ask.maxWaitMillis));
         return (wait.compareTo(longest) < 0) ? wait : longest;
     }
 
     /** Withdraw the failed part of a request from the voters, and schedule a retry. */
-    private void refuse(long sequence, Ask ask, List<ChildKey> keys, Duration pause) {
+    private void withdrawAndRetry(long sequence, GrantRound ask, List<ChildKey> keys, Duration pause) {
         if (keys.isEmpty()) {
             return;
         }
@@ -332,7 +333,7 @@ public final class Grants {
         Instant again = this.member.now().plus(pause);
         for (ChildKey key : keys) {
             Long epoch = ask.grants.remove(key);
-            this.asked.remove(key);
+            this.inFlight.remove(key);
             this.notBefore.put(key, again);
             unused.put(key, (epoch == null) ? 0 : epoch);
         }
@@ -342,10 +343,10 @@ public final class Grants {
                         new VotingMessage.GrantWithdrawal(this.member.self(), sequence, unused)));
         }
         this.member.work().soon(keys);
-        this.member.timers().at(again, () -> askAgain(keys, again));
+        this.member.timers().at(again, () -> retry(keys, again));
     }
 
-    private void askAgain(List<ChildKey> keys, Instant at) {
+    private void retry(List<ChildKey> keys, Instant at) {
         for (ChildKey key : keys) {
             if (this.notBefore.remove(key, at)) {
                 this.member.work().soon(key);
@@ -354,9 +355,9 @@ public final class Grants {
     }
 
     private void expire(long sequence) {
-        Ask ask = this.open.remove(sequence);
+        GrantRound ask = this.open.remove(sequence);
         if (ask != null) {
-            refuse(sequence, ask, List.copyOf(ask.grants.keySet()), pause(ask));
+            withdrawAndRetry(sequence, ask, List.copyOf(ask.grants.keySet()), retryDelay(ask));
         }
     }
 

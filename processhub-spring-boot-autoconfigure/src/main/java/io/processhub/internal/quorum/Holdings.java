@@ -17,7 +17,7 @@ final class Holdings {
      * Maximum size of the change log. Voters that are further behind receive all
      * children.
      */
-    private static final int MOST_CHANGES = 50_000;
+    private static final int MAX_CHANGES = 50_000;
 
     private final Map<ChildKey, Holding> holdings = new LinkedHashMap<>();
 
@@ -65,7 +65,7 @@ final class Holdings {
 
     private void change(ChildKey key, long epoch) {
         this.log.add(new Change(this.version, key, epoch));
-        if (this.log.size() > MOST_CHANGES) {
+        if (this.log.size() > MAX_CHANGES) {
             this.log.remove();
         }
     }

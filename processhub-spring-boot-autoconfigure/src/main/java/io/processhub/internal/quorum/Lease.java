@@ -120,9 +120,9 @@ public final class Lease {
     }
 
     /** Return when a voter last responded. */
-    Instant heard(MemberId voter) {
+    Instant lastResponse(MemberId voter) {
         Peer peer = this.peers.get(voter);
-        return (peer == null) ? Instant.MIN : peer.heard;
+        return (peer == null) ? Instant.MIN : peer.respondedAt;
     }
 
     /**
@@ -156,11 +156,11 @@ public final class Lease {
      * Return the addresses of the voters that have responded within the last lease
      * duration.
      */
-    List<String> answering() {
+    List<String> responsiveVoters() {
         Instant since = this.member.now().minus(this.times.duration());
         return this.voting.voters().stream().filter((voter) -> {
             Peer peer = this.peers.get(voter.id());
-            return voter.id().equals(this.member.self()) || peer != null && peer.heard.isAfter(since);
+            return voter.id().equals(this.member.self()) || peer != null && peer.respondedAt.isAfter(since);
         }).map((voter) -> voter.id().address()).toList();
     }
 
@@ -194,13 +194,13 @@ public final class Lease {
     }
 
     /** Request a renewal at the end of the current loop iteration. */
-    public void askSoon() {
+    public void renewSoon() {
         this.urgent = true;
     }
 
     void flush() {
         if (this.urgent) {
-            ask();
+            requestRenewal();
         }
     }
 
@@ -208,20 +208,20 @@ public final class Lease {
      * Send the periodic renewal request. A voter that rejects it triggers at most one
      * immediate retry per period.
      */
-    void beat() {
+    void renewPeriodically() {
         // Retain peers that responded recently: after a cluster merge, members are
         // missing from the view until they have introduced themselves again.
         Instant lately = this.member.now().minus(this.times.duration());
         this.peers.entrySet()
-            .removeIf(
-                    (peer) -> !this.member.directory().isHere(peer.getKey()) && !peer.getValue().heard.isAfter(lately));
+            .removeIf((peer) -> !this.member.membership().isPresent(peer.getKey())
+                    && !peer.getValue().respondedAt.isAfter(lately));
         this.peers.values().forEach((peer) -> peer.repeated = false);
-        ask();
+        requestRenewal();
     }
 
-    private void ask() {
+    private void requestRenewal() {
         this.urgent = false;
-        VoterSet electorate = this.voting.electorate();
+        VoterSet electorate = this.voting.voterSet();
         this.rounds.values().removeIf(this::isLate);
         if (electorate != null) {
             long sequence = this.member.nextSequence();
@@ -232,7 +232,7 @@ public final class Lease {
     }
 
     private boolean isLate(Round round) {
-        return this.member.now().isAfter(round.sentAt().plus(this.times.answerTime()));
+        return this.member.now().isAfter(round.sentAt().plus(this.times.responseTimeout()));
     }
 
     private void send(Member voter, long sequence, VoterSet electorate) {
@@ -241,14 +241,14 @@ public final class Lease {
         Map<ChildKey, Long> changes = (base < 0) ? this.holdings.all() : this.holdings.since(base);
         boolean known = peer.term.equals(electorate.term());
         this.member.send(voter.node(),
-                new VotingMessage.LeaseRequest(this.member.self(), this.member.directory().self().node(), sequence,
+                new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
                         electorate.term(), known ? null : electorate, this.holdings.version(), base, changes));
     }
 
-    void receive(VotingMessage.LeaseAnswer answer) {
+    void receive(VotingMessage.LeaseResponse answer) {
         Peer peer = this.peers.computeIfAbsent(answer.voter(), (id) -> new Peer());
         Round round = this.rounds.get(answer.sequence());
-        heard(peer, answer, round);
+        lastResponse(peer, answer, round);
         if (round == null || !answer.confirmed() || isLate(round) || !round.term().equals(this.voting.term())) {
             return;
         }
@@ -259,14 +259,14 @@ public final class Lease {
         count(round);
     }
 
-    private void heard(Peer peer, VotingMessage.LeaseAnswer answer, @Nullable Round round) {
-        peer.heard = this.member.now();
+    private void lastResponse(Peer peer, VotingMessage.LeaseResponse answer, @Nullable Round round) {
+        peer.respondedAt = this.member.now();
         peer.lease = answer.lease();
-        peer.term = answer.stand().term();
-        if (answer.stand().knowledge() == VotingMessage.Knowledge.ALL) {
+        peer.term = answer.status().term();
+        if (answer.status().knowledge() == VotingMessage.Knowledge.ALL) {
             peer.informedIn = peer.term;
         }
-        if (this.voting.adopt(answer.stand().electorate(), false)) {
+        if (this.voting.adopt(answer.status().voterSet(), false)) {
             this.urgent = true;
         }
         else if (!answer.confirmed() && round != null) {
@@ -278,7 +278,7 @@ public final class Lease {
     }
 
     private void count(Round round) {
-        VoterSet electorate = this.voting.electorate();
+        VoterSet electorate = this.voting.voterSet();
         int votes = (electorate == null) ? 0 : electorate.count(round.votes());
         if (electorate == null || votes < electorate.quorum()) {
             return;

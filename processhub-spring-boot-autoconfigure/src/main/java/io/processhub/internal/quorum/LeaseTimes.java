@@ -12,13 +12,13 @@ import java.time.Duration;
 public record LeaseTimes(Duration duration) {
 
     /** The maximum lease duration. */
-    public static final Duration LONGEST = Duration.ofMinutes(1);
+    public static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
     /**
      * Return how long a voter reserves the children of a silent holder: the lease
      * duration, plus 3% for clock drift and a small safety margin.
      */
-    public Duration patience() {
+    public Duration reservationTimeout() {
         return percent(103).plusMillis(20);
     }
 
@@ -28,7 +28,7 @@ public record LeaseTimes(Duration duration) {
     }
 
     /** Return the time after which a response to a request is ignored. */
-    Duration answerTime() {
+    Duration responseTimeout() {
         return percent(90);
     }
 
@@ -45,7 +45,7 @@ public record LeaseTimes(Duration duration) {
      * children, which are inactive in the meantime. Allows for two renewal rounds, in
      * case the first is slow.
      */
-    Duration wakingTime() {
+    Duration resumeGrace() {
         return percent(50);
     }
 

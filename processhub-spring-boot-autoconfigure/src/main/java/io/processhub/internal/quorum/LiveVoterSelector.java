@@ -30,13 +30,13 @@ final class LiveVoterSelector {
 
     /**
      * Percentage of a lease after which a silent voter is evicted. The side with fewer
-     * voters uses {@link #SECOND} instead. The two differ by more than the renewal
-     * interval, because one side may have received its last response that much later than
-     * the other.
+     * voters uses {@link #MINORITY_EVICTION_PERCENT} instead. The two differ by more than
+     * the renewal interval, because one side may have received its last response that
+     * much later than the other.
      */
-    private static final int FIRST = 130;
+    private static final int EVICTION_PERCENT = 130;
 
-    private static final int SECOND = 160;
+    private static final int MINORITY_EVICTION_PERCENT = 160;
 
     /** Percentage of a lease after which a voter has missed two lease requests. */
     private static final int OVERDUE = 65;
@@ -44,10 +44,10 @@ final class LiveVoterSelector {
     /**
      * Percentage of a lease within which a voter must have responded to count as being on
      * this side of a partition. It is more than the renewal interval, and less than the
-     * remainder of {@link #FIRST}. Links do not all fail at the same moment, so some
-     * voters on the other side may respond one more time.
+     * remainder of {@link #EVICTION_PERCENT}. Links do not all fail at the same moment,
+     * so some voters on the other side may respond one more time.
      */
-    private static final int LATELY = 35;
+    private static final int RECENT_PERCENT = 35;
 
     /**
      * Number of leases before a member is added again if it was evicted without ever
@@ -81,13 +81,13 @@ final class LiveVoterSelector {
      */
     private final NavigableMap<Instant, Duration> delays = new TreeMap<>();
 
-    private Instant lastLook = Instant.MIN;
+    private Instant lastCheck = Instant.MIN;
 
     /**
      * Time of the check that is already scheduled. Each check can schedule another one,
      * so this prevents timers from accumulating.
      */
-    private Instant nextLook = Instant.MIN;
+    private Instant nextCheck = Instant.MIN;
 
     /** When this member last resumed from a pause. */
     private Instant awakeSince = Instant.MIN;
@@ -110,17 +110,17 @@ final class LiveVoterSelector {
     }
 
     /** Detect pauses of this member. Must be called periodically. */
-    void look() {
+    void detectPause() {
         Instant now = this.member.now();
-        Instant due = this.lastLook.plus(this.times.interval());
-        if (this.lastLook.isBefore(now.minus(this.times.percent(50)))) {
+        Instant due = this.lastCheck.plus(this.times.interval());
+        if (this.lastCheck.isBefore(now.minus(this.times.percent(50)))) {
             this.awakeSince = now;
         }
         else if (now.isAfter(due)) {
             this.delays.put(now, Duration.between(due, now));
         }
-        this.delays.headMap(now.minus(this.times.percent(2 * SECOND))).clear();
-        this.lastLook = now;
+        this.delays.headMap(now.minus(this.times.percent(2 * MINORITY_EVICTION_PERCENT))).clear();
+        this.lastCheck = now;
     }
 
     /**
@@ -131,27 +131,30 @@ final class LiveVoterSelector {
         SequencedMap<MemberId, Term> voters = voters(present);
         List<MemberId> answering = voters.keySet()
             .stream()
-            .filter((voter) -> !hasLeft(voter) && !isSilent(voter, FIRST))
+            .filter((voter) -> !hasLeft(voter) && !isSilent(voter, EVICTION_PERCENT))
             .toList();
-        boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, LATELY)).count() >= voters.size();
+        boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, RECENT_PERCENT)).count() >= voters
+            .size();
         if (!first) {
             this.outnumberedUntil = this.member.now().plus(this.times.duration());
         }
-        boolean confirmed = 2 * answering.stream().filter(this::hasAnsweredSinceDeparture).count() >= voters.size();
+        boolean confirmed = 2 * answering.stream().filter(this::hasRespondedSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
-            if (!(confirmed && hasLeft(voter)) && !isSilent(voter, first ? FIRST : SECOND)) {
+            if (!(confirmed && hasLeft(voter))
+                    && !isSilent(voter, first ? EVICTION_PERCENT : MINORITY_EVICTION_PERCENT)) {
                 chosen.put(voter, letIn);
             }
             else if (!this.lease.hasConfirmed(voter, letIn)) {
                 this.notBefore.put(voter, this.member.now().plus(this.times.duration().multipliedBy(PROBATION)));
             }
         });
-        if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && !isOutnumbered() && isChair(answering)) {
-            newcomers(present).forEach((newcomer) -> chosen.put(newcomer, next));
-            dismiss(chosen);
+        if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && !isOutnumbered()
+                && managesVoterSet(answering)) {
+            joiningMembers(present).forEach((newcomer) -> chosen.put(newcomer, next));
+            removeLeaving(chosen);
         }
-        lookAgain(chosen.keySet());
+        scheduleCheck(chosen.keySet());
         return chosen;
     }
 
@@ -159,17 +162,18 @@ final class LiveVoterSelector {
      * Schedule a check for when the first of the given voters times out, if that is
      * before the next renewal.
      */
-    private void lookAgain(Collection<MemberId> voters) {
+    private void scheduleCheck(Collection<MemberId> voters) {
         Instant now = this.member.now();
         Instant soon = now.plus(this.times.interval());
         voters.stream()
             .filter((voter) -> !voter.equals(this.member.self()))
-            .flatMap((voter) -> Stream.of(missedAt(voter, FIRST), missedAt(voter, SECOND)))
+            .flatMap((voter) -> Stream.of(timesOutAt(voter, EVICTION_PERCENT),
+                    timesOutAt(voter, MINORITY_EVICTION_PERCENT)))
             .filter((end) -> end.isAfter(now) && end.isBefore(soon))
             .min(Comparator.naturalOrder())
-            .filter((end) -> !this.nextLook.isAfter(now) || end.isBefore(this.nextLook))
+            .filter((end) -> !this.nextCheck.isAfter(now) || end.isBefore(this.nextCheck))
             .ifPresent((end) -> {
-                this.nextLook = end;
+                this.nextCheck = end;
                 this.member.later(Duration.between(now, end), this.arbitration);
             });
     }
@@ -177,7 +181,7 @@ final class LiveVoterSelector {
     static SequencedMap<MemberId, Term> voters(VoterSet present) {
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
         present.voters().forEach((address, letIn) -> {
-            MemberId voter = present.letIn().get(address);
+            MemberId voter = present.admitted().get(address);
             if (voter != null) {
                 voters.put(voter, letIn);
             }
@@ -210,21 +214,22 @@ final class LiveVoterSelector {
      * isolated member loses the other members one at a time. It must not count those that
      * it has not lost yet as its own side and evict the first one.
      */
-    private boolean hasAnsweredSinceDeparture(MemberId voter) {
+    private boolean hasRespondedSinceDeparture(MemberId voter) {
         return voter.equals(this.member.self())
-                || this.lease.heard(voter).isAfter(this.member.directory().lastDeparture());
+                || this.lease.lastResponse(voter).isAfter(this.member.membership().lastDeparture());
     }
 
     /** Return whether a voter has left or is silent, and has not been evicted yet. */
     boolean hasLostVoter() {
-        VoterSet present = this.voting.electorate();
-        return present != null
-                && voters(present).keySet().stream().anyMatch((voter) -> hasLeft(voter) || isSilent(voter, FIRST));
+        VoterSet present = this.voting.voterSet();
+        return present != null && voters(present).keySet()
+            .stream()
+            .anyMatch((voter) -> hasLeft(voter) || isSilent(voter, EVICTION_PERCENT));
     }
 
     /** Return whether a voter is late, so that it may have to be evicted soon. */
     boolean hasOverdueVoter() {
-        VoterSet present = this.voting.electorate();
+        VoterSet present = this.voting.voterSet();
         return present != null && voters(present).keySet().stream().anyMatch((voter) -> isSilent(voter, OVERDUE));
     }
 
@@ -232,15 +237,15 @@ final class LiveVoterSelector {
      * Return whether the cluster has removed a voter, so that its connections are closed.
      */
     private boolean hasLeft(MemberId voter) {
-        return !this.member.directory().goneOf(List.of(voter)).isEmpty();
+        return !this.member.membership().departedOf(List.of(voter)).isEmpty();
     }
 
     private boolean isSilent(MemberId voter, int percent) {
-        return !voter.equals(this.member.self()) && !this.member.now().isBefore(missedAt(voter, percent));
+        return !voter.equals(this.member.self()) && !this.member.now().isBefore(timesOutAt(voter, percent));
     }
 
-    private Instant missedAt(MemberId voter, int percent) {
-        Instant heard = later(this.lease.heard(voter), this.awakeSince);
+    private Instant timesOutAt(MemberId voter, int percent) {
+        Instant heard = later(this.lease.lastResponse(voter), this.awakeSince);
         // After the voter set changes, the smaller side restarts its timeout. The larger
         // side must not, or its lease would expire before it has evicted the remaining
         // voters.
@@ -261,7 +266,7 @@ final class LiveVoterSelector {
      * voters.
      */
     private boolean hasVotedWithThis(MemberId voter) {
-        VoterSet present = this.voting.electorate();
+        VoterSet present = this.voting.voterSet();
         return present != null && Stream.of(voter, this.member.self())
             .map(present::admission)
             .allMatch((letIn) -> letIn != null && this.lease.hasConfirmed(voter, letIn));
@@ -275,7 +280,7 @@ final class LiveVoterSelector {
      * Return whether this member is responsible for adding and removing voters. Only one
      * voter is, so that they do not all request the same change.
      */
-    private boolean isChair(List<MemberId> answering) {
+    private boolean managesVoterSet(List<MemberId> answering) {
         return answering.stream()
             .filter((voter) -> !isLeaving(voter))
             .findFirst()
@@ -285,7 +290,7 @@ final class LiveVoterSelector {
 
     private boolean isLeaving(MemberId voter) {
         return voter.equals(this.member.self()) ? this.member.isDraining()
-                : this.member.directory().hasLeft(voter.address());
+                : this.member.membership().hasLeft(voter.address());
     }
 
     /**
@@ -293,15 +298,15 @@ final class LiveVoterSelector {
      * reachable. The request must also be newer than the current voter set, which may
      * have just evicted a member whose last request still arrived here.
      */
-    private List<MemberId> newcomers(VoterSet present) {
+    private List<MemberId> joiningMembers(VoterSet present) {
         Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());
         this.notBefore.values().removeIf((end) -> !end.isAfter(this.member.now()));
-        return this.member.directory()
+        return this.member.membership()
             .staying()
             .stream()
             .map(Member::id)
             .filter((id) -> !present.hasVoter(id) && !this.notBefore.containsKey(id)
-                    && this.table.heard(id).isAfter(since))
+                    && this.table.lastRenewal(id).isAfter(since))
             .toList();
     }
 
@@ -309,7 +314,7 @@ final class LiveVoterSelector {
      * Remove the voters that are leaving, provided that a remaining voter knows their
      * grants.
      */
-    private void dismiss(SequencedMap<MemberId, Term> chosen) {
+    private void removeLeaving(SequencedMap<MemberId, Term> chosen) {
         boolean known = chosen.entrySet()
             .stream()
             .anyMatch((voter) -> !isLeaving(voter.getKey()) && (voter.getKey().equals(this.member.self())

@@ -21,13 +21,13 @@ final class PartialPartition {
      * How long a member that has lost its quorum waits before it requests removal.
      * Roughly the cluster's heartbeat timeout.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /**
      * The timeout that applies after nodes have joined or left, while they are still
      * discovering each other.
      */
-    private static final Duration PATIENCE_AT_FIRST = MembershipView.SILENCE;
+    private static final Duration INITIAL_TIMEOUT = MembershipView.SILENCE;
 
     private final LocalMember member;
 
@@ -38,7 +38,7 @@ final class PartialPartition {
     /** Whether this member has had a quorum since nodes last joined or left. */
     private boolean settled;
 
-    private Instant lastLook = Instant.MAX;
+    private Instant lastCheck = Instant.MAX;
 
     private Instant missingSince = Instant.MAX;
 
@@ -53,12 +53,12 @@ final class PartialPartition {
      * Request removal if the quorum has been missing for too long. Must be called
      * periodically.
      */
-    void look() {
-        List<String> others = this.member.directory().otherNodes();
+    void check() {
+        List<String> others = this.member.membership().otherNodes();
         boolean missing = this.quorums.isMissing();
         // After a pause, missing responses do not indicate a partition.
-        boolean slept = isOver(this.lastLook, PATIENCE.dividedBy(2));
-        this.lastLook = this.member.now();
+        boolean slept = isOver(this.lastCheck, TIMEOUT.dividedBy(2));
+        this.lastCheck = this.member.now();
         if (slept || !others.equals(this.nodes)) {
             this.nodes = others;
             this.settled = false;
@@ -68,10 +68,10 @@ final class PartialPartition {
         this.heldSince = missing ? Instant.MAX : earlier(this.heldSince);
         this.missingSince = (missing && areEnough()) ? earlier(this.missingSince) : Instant.MAX;
         boolean stays = !this.member.isDraining();
-        if (stays && isOver(this.missingSince, this.settled ? PATIENCE : PATIENCE_AT_FIRST)) {
+        if (stays && isOver(this.missingSince, this.settled ? TIMEOUT : INITIAL_TIMEOUT)) {
             this.missingSince = this.member.now();
-            this.member.send(this.member.directory().eldestNode(),
-                    new VotingMessage.Unheard(this.member.self(), this.member.directory().self().node()));
+            this.member.send(this.member.membership().oldestNode(),
+                    new VotingMessage.RemovalRequest(this.member.self(), this.member.membership().self().node()));
         }
     }
 
@@ -92,11 +92,11 @@ final class PartialPartition {
      * Handle a removal request. Only the oldest node can remove another node from the
      * cluster.
      */
-    void receive(VotingMessage.Unheard unheard) {
-        boolean eldest = this.member.directory().eldestNode().equals(this.member.directory().self().node());
-        if (eldest && isOver(this.heldSince, PATIENCE) && this.nodes.contains(unheard.node())) {
+    void receive(VotingMessage.RemovalRequest unheard) {
+        boolean eldest = this.member.membership().oldestNode().equals(this.member.membership().self().node());
+        if (eldest && isOver(this.heldSince, TIMEOUT) && this.nodes.contains(unheard.node())) {
             this.member.warn("Member " + unheard.member() + " can reach this member but too few voters (partial"
-            + " network partition). Removing it from the cluster until the network recovers.");
+                    + " network partition). Removing it from the cluster until the network recovers.");
             this.member.outbox().add(new Effect.RemoveNode(unheard.node()));
         }
     }

@@ -28,13 +28,13 @@ final class PaxosVoting extends Voting {
 
     private final LongSupplier highestEpoch;
 
-    private final Runnable raised;
+    private final Runnable onFloorRaised;
 
     private Term promised = Term.NONE;
 
     /**
-     * This member's admission term once it has read the grants, otherwise {@link
-     * Term#NONE}.
+     * This member's admission term once it has read the grants, otherwise
+     * {@link Term#NONE}.
      */
     private Term established = Term.NONE;
 
@@ -51,14 +51,14 @@ final class PaxosVoting extends Voting {
     private final List<VoterSet> unread = new ArrayList<>();
 
     /** When this member joined. Any predecessor was down by then. */
-    private Instant cameAt = Instant.MAX;
+    private Instant joinedAt = Instant.MAX;
 
-    private Instant bornAt = Instant.MAX;
+    private Instant predecessorDownAt = Instant.MAX;
 
     /** The admission term of this address when this member started to read the grants. */
     private Term learningSince = Term.NONE;
 
-    private final GrantReading reading;
+    private final GrantReader grantReader;
 
     /**
      * Whether this voter knows every grant made before the current voter set. Becomes
@@ -75,18 +75,18 @@ final class PaxosVoting extends Voting {
      * @param required whether running children requires a quorum
      * @param highestEpoch supplies an upper bound of the epochs known to have been
      * granted
-     * @param raised called when the epoch floor is raised, which invalidates earlier
-     * grants
+     * @param onFloorRaised called when the epoch floor is raised, which invalidates
+     * earlier grants
      */
     PaxosVoting(LocalMember member, LeaseTimes times, GrantTable table, boolean required, LongSupplier highestEpoch,
-            Runnable raised) {
+            Runnable onFloorRaised) {
         super(member, required);
         this.member = member;
         this.times = times;
         this.table = table;
-        this.reading = new GrantReading(member, table, this::term);
+        this.grantReader = new GrantReader(member, table, this::term);
         this.highestEpoch = highestEpoch;
-        this.raised = raised;
+        this.onFloorRaised = onFloorRaised;
     }
 
     Term promised() {
@@ -104,18 +104,19 @@ final class PaxosVoting extends Voting {
     }
 
     @Override
-    VotingMessage.Stand stand(Term asked) {
-        return new VotingMessage.Stand(term(), this.promised, term().isAfter(asked) ? electorate() : null, knowledge());
+    VotingMessage.VoterStatus status(Term asked) {
+        return new VotingMessage.VoterStatus(term(), this.promised, term().isAfter(asked) ? voterSet() : null,
+                knowledge());
     }
 
     private VotingMessage.Knowledge knowledge() {
         if (mayVote()) {
             return this.informed ? VotingMessage.Knowledge.ALL : VotingMessage.Knowledge.OWN;
         }
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         boolean wasVoter = present != null && !present.hasVoter(this.member.self())
                 && !this.established.equals(Term.NONE) && isPredecessorOver();
-        boolean isNew = present != null && present.hasLetIn(this.member.self());
+        boolean isNew = present != null && present.hasAdmitted(this.member.self());
         return wasVoter ? VotingMessage.Knowledge.OWN
                 : isNew ? VotingMessage.Knowledge.NEW : VotingMessage.Knowledge.NONE;
     }
@@ -125,8 +126,8 @@ final class PaxosVoting extends Voting {
      * initial voter set may be created, even if the members that know the existing one
      * are unreachable.
      */
-    boolean isMissingElectorate() {
-        return electorate() == null && (hasHeardOfElectorate() || this.member.directory().hasMissedElder());
+    boolean isMissingVoterSet() {
+        return voterSet() == null && (knowsVoterSetExists() || this.member.membership().hasMissedOlderNode());
     }
 
     /**
@@ -136,7 +137,7 @@ final class PaxosVoting extends Voting {
      * @return whether the promise was given
      */
     boolean promise(Term ballot, @Nullable VoterSet latest) {
-        if (latest == null && isMissingElectorate()) {
+        if (latest == null && isMissingVoterSet()) {
             return false;
         }
         boolean given = ballot.isAfter(this.promised);
@@ -150,19 +151,19 @@ final class PaxosVoting extends Voting {
      */
     @Override
     boolean adopt(@Nullable VoterSet later, boolean forced) {
-        if (later == null || later.isRuled() || !later.term().isAfter(term()) || !forced && isForbidden(later)) {
+        if (later == null || later.isArbitrated() || !later.term().isAfter(term()) || !forced && isForbidden(later)) {
             return false;
         }
         if (later.floor() > floor()) {
-            this.raised.run();
+            this.onFloorRaised.run();
         }
-        VoterSet earlier = electorate();
+        VoterSet earlier = voterSet();
         boolean founded = earlier == null && this.promised.equals(later.term());
         follow(later);
         this.promised = this.promised.isAfter(later.term().first()) ? this.promised : later.term().first();
         // If this member itself was added, the voters knew that it has no earlier state
         // to recover.
-        if (forced || later.hasLetIn(this.member.self())) {
+        if (forced || later.hasAdmitted(this.member.self())) {
             this.unread.clear();
         }
         if (later.hasVoter(this.member.self()) && !remembers()) {
@@ -171,15 +172,17 @@ final class PaxosVoting extends Voting {
         Term admitted = later.voters().get(this.member.self().address());
         if (admitted != null && founded && admitted.equals(later.term())) {
             this.established = admitted;
-            this.bornAt = (this.bornAt == Instant.MAX) ? this.member.now() : this.bornAt;
+            this.predecessorDownAt = (this.predecessorDownAt == Instant.MAX) ? this.member.now()
+                    : this.predecessorDownAt;
         }
         else if (admitted != null && !admitted.equals(this.established)) {
             // A predecessor cannot have voted since this member joined, however often the
             // voter set changes. This member itself may have, if it was removed and is
             // added again.
-            boolean first = this.bornAt == Instant.MAX && this.cameAt.isBefore(this.member.now());
+            boolean first = this.predecessorDownAt == Instant.MAX && this.joinedAt.isBefore(this.member.now());
             this.established = Term.NONE;
-            this.bornAt = admitted.equals(this.learningSince) ? this.bornAt : first ? this.cameAt : this.member.now();
+            this.predecessorDownAt = admitted.equals(this.learningSince) ? this.predecessorDownAt
+                    : first ? this.joinedAt : this.member.now();
             this.learningSince = admitted;
             startReading(later, null);
         }
@@ -187,7 +190,7 @@ final class PaxosVoting extends Voting {
             this.informed = false;
             startReading(later, later.follows(earlier) ? earlier : null);
         }
-        note(later);
+        logVoterSet(later);
         return true;
     }
 
@@ -198,7 +201,7 @@ final class PaxosVoting extends Voting {
 
     @Override
     boolean mayVote() {
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         return present != null && isEstablished(present);
     }
 
@@ -208,9 +211,9 @@ final class PaxosVoting extends Voting {
      */
     boolean remembers() {
         MemberId self = this.member.self();
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         return present != null
-                && (present.hasLetIn(self) || this.remembered.equals(present.voters().get(self.address())));
+                && (present.hasAdmitted(self) || this.remembered.equals(present.voters().get(self.address())));
     }
 
     /**
@@ -219,7 +222,7 @@ final class PaxosVoting extends Voting {
      * cannot have accepted anything later.
      */
     boolean knowsItsPromises(@Nullable VoterSet latest) {
-        return remembers() || latest != null && latest.hasLetIn(this.member.self());
+        return remembers() || latest != null && latest.hasAdmitted(this.member.self());
     }
 
     private boolean isEstablished(VoterSet present) {
@@ -228,13 +231,14 @@ final class PaxosVoting extends Voting {
 
     private void startReading(VoterSet present, @Nullable VoterSet former) {
         this.former = former;
-        this.reading.restart();
-        ask(present);
+        this.grantReader.restart();
+        requestGrants(present);
     }
 
-    private void ask(VoterSet present) {
-        this.reading.ask((voter) -> present.hasVoter(voter) || this.former != null && this.former.hasVoter(voter)
-                || this.unread.stream().anyMatch((past) -> past.hasVoter(voter)));
+    private void requestGrants(VoterSet present) {
+        this.grantReader
+            .requestGrants((voter) -> present.hasVoter(voter) || this.former != null && this.former.hasVoter(voter)
+                    || this.unread.stream().anyMatch((past) -> past.hasVoter(voter)));
     }
 
     /**
@@ -243,17 +247,17 @@ final class PaxosVoting extends Voting {
      */
     @Override
     void read() {
-        this.cameAt = (this.cameAt == Instant.MAX) ? this.member.now() : this.cameAt;
-        VoterSet present = electorate();
+        this.joinedAt = (this.joinedAt == Instant.MAX) ? this.member.now() : this.joinedAt;
+        VoterSet present = voterSet();
         if (present == null || !present.hasVoter(this.member.self())) {
             return;
         }
         if (!isEstablished(present)) {
-            ask(present);
+            requestGrants(present);
             establish(present);
         }
         else if (!this.informed) {
-            ask(present);
+            requestGrants(present);
             inform(present);
         }
     }
@@ -266,18 +270,18 @@ final class PaxosVoting extends Voting {
      */
     private void inform(VoterSet present) {
         VoterSet before = this.former;
-        this.informed |= this.reading.countMine(present) >= present.majority()
-                || before != null && this.reading.countMine(before) >= before.blocking();
+        this.informed |= this.grantReader.countIncludingSelf(present) >= present.majority()
+                || before != null && this.grantReader.countIncludingSelf(before) >= before.blocking();
     }
 
     @Override
-    void receive(VotingMessage.TableAnswer answer) {
-        adopt(answer.stand().electorate(), false);
-        Term promised = answer.stand().promised();
-        if (this.reading.receive(answer) && !mayVote() && promised.isAfter(this.promised)) {
+    void receive(VotingMessage.TableResponse answer) {
+        adopt(answer.status().voterSet(), false);
+        Term promised = answer.status().promised();
+        if (this.grantReader.receive(answer) && !mayVote() && promised.isAfter(this.promised)) {
             this.promised = promised;
         }
-        VoterSet present = electorate();
+        VoterSet present = voterSet();
         if (present != null && isEstablished(present)) {
             inform(present);
         }
@@ -287,16 +291,16 @@ final class PaxosVoting extends Voting {
         // Whether the other voters have had time to respond since the voter set last
         // changed.
         boolean late = isOver(adoptedAt(), 2);
-        boolean enough = this.reading.hasReadEnough(present)
-                && this.unread.stream().allMatch(this.reading::hasReadEnough);
+        boolean enough = this.grantReader.hasReadEnough(present)
+                && this.unread.stream().allMatch(this.grantReader::hasReadEnough);
         Term admitted = present.voters().get(this.member.self().address());
-        if (isPredecessorOver() && admitted != null && (enough || late && canBeginAnew(present))) {
+        if (isPredecessorOver() && admitted != null && (enough || late && canStartFromScratch(present))) {
             this.established = admitted;
             this.remembered = admitted;
             this.informed = true;
             this.unread.clear();
-            this.member.note("This member is now an active voter.");
-            this.table.forgetUpTo(enough ? 0 : this.highestEpoch.getAsLong());
+            this.member.info("This member is now an active voter.");
+            this.table.raiseFloor(enough ? 0 : this.highestEpoch.getAsLong());
         }
     }
 
@@ -308,18 +312,19 @@ final class PaxosVoting extends Voting {
      * chosen a later voter set. Otherwise, some voters could have continued on another
      * side of a partition.
      */
-    private boolean canBeginAnew(VoterSet present) {
-        return present.hasLetIn(this.member.self()) && this.reading.hasRead(present, VotingMessage.Knowledge.NEW)
-                || this.reading.isRestHarmless(present) && this.unread.stream().allMatch(this.reading::isRestHarmless);
+    private boolean canStartFromScratch(VoterSet present) {
+        return present.hasAdmitted(this.member.self()) && this.grantReader.hasRead(present, VotingMessage.Knowledge.NEW)
+                || this.grantReader.isRestHarmless(present)
+                        && this.unread.stream().allMatch(this.grantReader::isRestHarmless);
     }
 
     /** Return whether all leases that a predecessor may have confirmed have expired. */
     private boolean isPredecessorOver() {
-        return isOver(this.bornAt, 1);
+        return isOver(this.predecessorDownAt, 1);
     }
 
     private boolean isOver(Instant since, int leases) {
-        return !this.member.now().isBefore(since.plus(this.times.patience().multipliedBy(leases)));
+        return !this.member.now().isBefore(since.plus(this.times.reservationTimeout().multipliedBy(leases)));
     }
 
 }

@@ -17,10 +17,10 @@ final class Peer {
     /** The latest term in which the voter reported that it knew all grants. */
     Term informedIn = Term.NONE;
 
-    Instant heard = Instant.MIN;
+    Instant respondedAt = Instant.MIN;
 
     /** The voter's own lease duration, or the maximum until it has reported one. */
-    Duration lease = LeaseTimes.LONGEST;
+    Duration lease = LeaseTimes.MAX_DURATION;
 
     /**
      * Whether a rejection by this voter has already triggered a retry in the current

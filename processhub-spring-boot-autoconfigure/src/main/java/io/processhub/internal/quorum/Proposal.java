@@ -29,7 +29,7 @@ final class Proposal {
     final Map<String, Boolean> acceptances = new HashMap<>();
 
     /** Nodes that have been sent a prepare request with the latest voter set. */
-    final Set<String> asked = new HashSet<>();
+    final Set<String> preparedNodes = new HashSet<>();
 
     @Nullable VoterSet latest;
 

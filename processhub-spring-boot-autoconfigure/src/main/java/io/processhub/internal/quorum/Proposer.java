@@ -39,7 +39,7 @@ final class Proposer implements VoterSetManager {
 
     private final LongSupplier highestEpoch;
 
-    private final NextElectorate nextElectorate;
+    private final VoterSetPlanner planner;
 
     private @Nullable Proposal proposal;
 
@@ -49,9 +49,9 @@ final class Proposer implements VoterSetManager {
     private long outbid;
 
     /** The latest voter set that this member had to reject because of a promise. */
-    private @Nullable VoterSet refused;
+    private @Nullable VoterSet rejected;
 
-    private Instant lastLook = Instant.MAX;
+    private Instant lastCheck = Instant.MAX;
 
     private Instant awakeSince = Instant.MIN;
 
@@ -68,26 +68,26 @@ final class Proposer implements VoterSetManager {
         this.voting = voting;
         this.lease = lease;
         this.highestEpoch = highestEpoch;
-        this.nextElectorate = new NextElectorate(member, times, strategy, voting, lease);
+        this.planner = new VoterSetPlanner(member, times, strategy, voting, lease);
     }
 
     @Override
-    public void look() {
-        notePause();
-        this.nextElectorate.noteMembers();
+    public void check() {
+        detectPause();
+        this.planner.trackMembers();
         Proposal current = this.proposal;
-        if (!isEldest()) {
+        if (!isOldest()) {
             this.proposal = null;
         }
         else if (current != null) {
-            goOn(current);
+            advance(current);
         }
         else if (isAwake()) {
             begin();
         }
     }
 
-    private void goOn(Proposal current) {
+    private void advance(Proposal current) {
         if (current.proposed == null) {
             countPromises(current, isAged(current, 2));
         }
@@ -100,25 +100,25 @@ final class Proposer implements VoterSetManager {
         return !this.member.now().isBefore(current.since.plus(this.times.duration().dividedBy(parts)));
     }
 
-    private boolean isEldest() {
-        List<Member> staying = this.member.directory().staying();
+    private boolean isOldest() {
+        List<Member> staying = this.member.membership().staying();
         return !staying.isEmpty() && staying.getFirst().id().equals(this.member.self());
     }
 
     private void begin() {
-        VoterSet present = this.voting.electorate();
-        VoterSet told = this.refused;
+        VoterSet present = this.voting.voterSet();
+        VoterSet told = this.rejected;
         if (present == null && told != null) {
             prepareAgain(open(), told);
         }
         else if (present == null) {
-            List<Member> here = this.member.directory().members();
-            if (knowsEveryone() && here.size() >= needed(here) && !this.voting.isMissingElectorate()) {
+            List<Member> here = this.member.membership().members();
+            if (knowsEveryone() && here.size() >= needed(here) && !this.voting.isMissingVoterSet()) {
                 prepare(open(), here);
             }
         }
         else if (this.voting.voters().size() >= present.majority()) {
-            VoterSet next = this.nextElectorate.next(present);
+            VoterSet next = this.planner.next(present);
             boolean overtaken = this.outbid > present.term().ballot();
             if (next != null && this.agreed.equals(present.term()) && !overtaken) {
                 propose(new Proposal(present.term().first(), this.member.now()), present, next);
@@ -134,8 +134,8 @@ final class Proposer implements VoterSetManager {
      * so. Nodes that do not run the hub may never respond.
      */
     private boolean knowsEveryone() {
-        Instant arrival = this.member.directory().lastArrival();
-        return this.member.directory().isAcquainted()
+        Instant arrival = this.member.membership().lastArrival();
+        return this.member.membership().knowsAllNodes()
                 || !arrival.equals(Instant.EPOCH) && !this.member.now().isBefore(arrival.plus(MembershipView.SILENCE));
     }
 
@@ -143,15 +143,15 @@ final class Proposer implements VoterSetManager {
         long highest = Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot()));
         Term ballot = new Term(Math.max(highest + 1, this.member.freshEpoch()), this.member.self().address(), 0);
         Proposal next = new Proposal(ballot, this.member.now());
-        next.latest = this.voting.electorate();
+        next.latest = this.voting.voterSet();
         this.proposal = next;
         return next;
     }
 
     private void prepare(Proposal next, List<Member> voters) {
-        String here = this.member.directory().self().node();
+        String here = this.member.membership().self().node();
         voters.stream()
-            .filter((voter) -> next.asked.add(voter.node()))
+            .filter((voter) -> next.preparedNodes.add(voter.node()))
             .forEach((voter) -> this.member.send(voter.node(),
                     new VotingMessage.Prepare(here, next.ballot, next.latest)));
     }
@@ -162,9 +162,9 @@ final class Proposer implements VoterSetManager {
      */
     private void prepareAgain(Proposal current, VoterSet latest) {
         current.latest = latest;
-        current.asked.clear();
+        current.preparedNodes.clear();
         prepare(current,
-                this.member.directory().members().stream().filter((member) -> latest.hasVoter(member.id())).toList());
+                this.member.membership().members().stream().filter((member) -> latest.hasVoter(member.id())).toList());
     }
 
     @Override
@@ -172,14 +172,14 @@ final class Proposer implements VoterSetManager {
         PaxosVoting voting = this.voting;
         boolean given = voting.promise(prepare.ballot(), prepare.latest());
         this.member.send(prepare.replyTo(), new VotingMessage.Promise(this.member.self(), prepare.ballot(), given,
-                voting.promised(), voting.knowsItsPromises(prepare.latest()), voting.electorate()));
+                voting.promised(), voting.knowsItsPromises(prepare.latest()), voting.voterSet()));
     }
 
     @Override
     public void receive(VotingMessage.Promise promise) {
         Proposal current = this.proposal;
         if (!promise.given()) {
-            heardOf(promise.promised());
+            observeBallot(promise.promised());
         }
         if (current == null || !current.ballot.equals(promise.ballot()) || current.proposed != null) {
             return;
@@ -192,7 +192,7 @@ final class Proposer implements VoterSetManager {
         if (promise.remembers()) {
             current.binding.put(promise.voter().address(), true);
         }
-        VoterSet theirs = promise.electorate();
+        VoterSet theirs = promise.voterSet();
         if (theirs != null && (current.latest == null || theirs.term().isAfter(current.latest.term()))) {
             prepareAgain(current, theirs);
         }
@@ -201,20 +201,20 @@ final class Proposer implements VoterSetManager {
 
     /** Record another member's ballot, which this member's next ballot must exceed. */
     @Override
-    public void heardOf(Term promised) {
+    public void observeBallot(Term promised) {
         this.outbid = Math.max(this.outbid, promised.ballot());
     }
 
     private void countPromises(Proposal current, boolean impatient) {
         VoterSet latest = current.latest;
-        List<Member> here = this.member.directory().members();
+        List<Member> here = this.member.membership().members();
         if (latest != null) {
             if (latest.count(current.binding) >= latest.majority()) {
-                propose(current, null, latest.in(current.ballot));
+                propose(current, null, latest.withTerm(current.ballot));
             }
         }
-        else if (!this.voting.isMissingElectorate() && (impatient || current.promises.size() >= here.size())) {
-            found(current, here);
+        else if (!this.voting.isMissingVoterSet() && (impatient || current.promises.size() >= here.size())) {
+            proposeInitial(current, here);
         }
     }
 
@@ -224,31 +224,31 @@ final class Proposer implements VoterSetManager {
      * membership seen so far, so that two sides of an early partition cannot both do
      * this.
      */
-    private void found(Proposal current, List<Member> here) {
+    private void proposeInitial(Proposal current, List<Member> here) {
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
         here.stream()
             .map((member) -> member.id().address())
             .filter(current.promises::containsKey)
             .forEach((address) -> voters.put(address, current.ballot));
         if (voters.size() >= needed(here)) {
-            VoterSet first = electorate(current.ballot, voters, 0);
+            VoterSet first = createVoterSet(current.ballot, voters, 0);
             propose(current, null, first);
         }
     }
 
     private int needed(List<Member> here) {
         int quorum = VoterSet.quorum(this.strategy, here.size(), 0);
-        return Math.max(quorum, this.member.directory().mostMembers() / 2 + 1);
+        return Math.max(quorum, this.member.membership().maxMembers() / 2 + 1);
     }
 
-    private VoterSet electorate(Term term, LinkedHashMap<String, Term> voters, int resizedTo) {
+    private VoterSet createVoterSet(Term term, LinkedHashMap<String, Term> voters, int resizedTo) {
         int quorum = VoterSet.quorum(this.strategy,
                 (resizedTo > 0) ? Math.max(resizedTo, voters.size()) : voters.size(), resizedTo);
         while (2 * quorum <= voters.size()) {
             voters.pollLastEntry();
         }
         Map<String, MemberId> letIn = new HashMap<>();
-        this.member.directory()
+        this.member.membership()
             .members()
             .stream()
             .map(Member::id)
@@ -265,8 +265,8 @@ final class Proposer implements VoterSetManager {
     }
 
     private void send(VoterSet proposed, boolean forced) {
-        String here = this.member.directory().self().node();
-        this.member.directory()
+        String here = this.member.membership().self().node();
+        this.member.membership()
             .members()
             .forEach((member) -> this.member.send(member.node(), new VotingMessage.Propose(here, proposed, forced)));
     }
@@ -274,13 +274,13 @@ final class Proposer implements VoterSetManager {
     @Override
     public void receive(VotingMessage.Propose propose) {
         PaxosVoting voting = this.voting;
-        if (voting.adopt(propose.electorate(), propose.forced())) {
-            this.lease.askSoon();
+        if (voting.adopt(propose.voterSet(), propose.forced())) {
+            this.lease.renewSoon();
         }
-        else if (voting.isForbidden(propose.electorate())) {
-            refuse(propose);
+        else if (voting.isForbidden(propose.voterSet())) {
+            reject(propose);
         }
-        if (voting.term().equals(propose.electorate().term()) && voting.remembers()) {
+        if (voting.term().equals(propose.voterSet().term()) && voting.remembers()) {
             this.member.send(propose.replyTo(), new VotingMessage.Accepted(this.member.self(), voting.term()));
         }
     }
@@ -290,15 +290,14 @@ final class Proposer implements VoterSetManager {
      * ballot, or this member would remain excluded. If this member is the oldest, no
      * other member will do that, so it also retains the voter set to propose it itself.
      */
-    private void refuse(VotingMessage.Propose propose) {
+    private void reject(VotingMessage.Propose propose) {
         PaxosVoting voting = this.voting;
-        heardOf(voting.promised());
-        if (this.refused == null || propose.electorate().term().isAfter(this.refused.term())) {
-            this.refused = propose.electorate();
+        observeBallot(voting.promised());
+        if (this.rejected == null || propose.voterSet().term().isAfter(this.rejected.term())) {
+            this.rejected = propose.voterSet();
         }
-        this.member.send(propose.replyTo(),
-                new VotingMessage.Promise(this.member.self(), propose.electorate().term().first(), false,
-                        voting.promised(), voting.remembers(), voting.electorate()));
+        this.member.send(propose.replyTo(), new VotingMessage.Promise(this.member.self(),
+                propose.voterSet().term().first(), false, voting.promised(), voting.remembers(), voting.voterSet()));
     }
 
     @Override
@@ -313,17 +312,17 @@ final class Proposer implements VoterSetManager {
         if (proposed.count(current.acceptances) >= proposed.majority()
                 && (before == null || before.count(current.acceptances) >= before.majority())) {
             this.agreed = proposed.term();
-            this.nextElectorate.agreed();
+            this.planner.recordAccepted();
             this.proposal = null;
-            look();
+            check();
         }
     }
 
     @Override
-    public void tell(String node) {
-        VoterSet present = this.voting.electorate();
+    public void sendVoterSet(String node) {
+        VoterSet present = this.voting.voterSet();
         if (present != null) {
-            this.member.send(node, new VotingMessage.Propose(this.member.directory().self().node(), present, false));
+            this.member.send(node, new VotingMessage.Propose(this.member.membership().self().node(), present, false));
         }
     }
 
@@ -331,12 +330,12 @@ final class Proposer implements VoterSetManager {
      * Detect a pause of this member. Members that appear to be present after a pause may
      * have left during it.
      */
-    private void notePause() {
+    private void detectPause() {
         Duration lease = this.times.duration();
-        if (this.lastLook.isBefore(this.member.now().minus(lease))) {
+        if (this.lastCheck.isBefore(this.member.now().minus(lease))) {
             this.awakeSince = this.member.now();
         }
-        this.lastLook = this.member.now();
+        this.lastCheck = this.member.now();
     }
 
     private boolean isAwake() {
@@ -346,20 +345,20 @@ final class Proposer implements VoterSetManager {
     @Override
     public void resize(int members) {
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
-        VoterSet present = this.voting.electorate();
+        VoterSet present = this.voting.voterSet();
         long ballot = Math.max(this.member.freshEpoch(),
                 Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot())) + 1);
         Term term = new Term(ballot, this.member.self().address(), 0);
-        for (Member member : this.member.directory().staying()) {
+        for (Member member : this.member.membership().staying()) {
             String address = member.id().address();
             voters.put(address, (present == null) ? term : present.voters().getOrDefault(address, term));
         }
         // If more members are in the view than the given size, drop the voters that do
         // not respond.
-        List<String> silent = this.voting.without(this.lease.answering());
+        List<String> silent = this.voting.without(this.lease.responsiveVoters());
         voters.keySet().removeAll((members < voters.size()) ? silent : List.of());
         this.proposal = null;
-        send(electorate(term, voters, members), true);
+        send(createVoterSet(term, voters, members), true);
     }
 
 }

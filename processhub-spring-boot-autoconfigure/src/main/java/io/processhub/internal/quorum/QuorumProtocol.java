@@ -33,11 +33,11 @@ public final class QuorumProtocol {
 
     private final Grants grants;
 
-    private final QuorumStatus quorums;
+    private final QuorumStatus status;
 
     private final Voter voter;
 
-    private final VoterSetManager chair;
+    private final VoterSetManager voterSetManager;
 
     private final PartialPartition partition;
 
@@ -50,35 +50,35 @@ public final class QuorumProtocol {
      * @param children the children of this member
      */
     public QuorumProtocol(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy,
-            LongSupplier highestEpoch, ChildrenHere children) {
+            LongSupplier highestEpoch, GrantConsumer children) {
         this.member = member;
-        this.table = new GrantTable(times.patience());
+        this.table = new GrantTable(times.reservationTimeout());
         StrategyGuard guard = new StrategyGuard("partition-tolerance", member.outbox());
-        Duration outage = Objects.requireNonNullElse(guard.ask(strategy::arbiterOutage), Optional.<Duration>empty())
+        Duration outage = Objects.requireNonNullElse(guard.invoke(strategy::arbiterOutage), Optional.<Duration>empty())
             .orElse(null);
         if (outage != null) {
             ArbiterLease arbiterLease = new ArbiterLease(times, outage);
-            ArbiterVoting ruled = new ArbiterVoting(member, times, this.table, arbiterLease, this::raised);
+            ArbiterVoting ruled = new ArbiterVoting(member, times, this.table, arbiterLease, this::onFloorRaised);
             this.voting = ruled;
             this.lease = new Lease(member, times, ruled);
-            this.chair = new Arbitration(member, times, outage, ruled, arbiterLease, this.lease, this.table,
+            this.voterSetManager = new Arbitration(member, times, outage, ruled, arbiterLease, this.lease, this.table,
                     highestEpoch);
         }
         else {
             PaxosVoting agreed = new PaxosVoting(member, times, this.table, QuorumStatus.needed(strategy, guard, 1) > 0,
-                    highestEpoch, this::raised);
+                    highestEpoch, this::onFloorRaised);
             this.voting = agreed;
             this.lease = new Lease(member, times, agreed);
-            this.chair = new Proposer(member, times, strategy, agreed, this.lease, highestEpoch);
+            this.voterSetManager = new Proposer(member, times, strategy, agreed, this.lease, highestEpoch);
         }
         this.grants = new Grants(member, times, this.voting, this.lease, children);
-        this.quorums = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease);
+        this.status = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease);
         this.voter = new Voter(member, times, this.voting, this.table);
-        this.partition = new PartialPartition(member, this.quorums);
-        this.returned = new ReturnedVoters(member, times, this.voting, this.lease, this.chair);
+        this.partition = new PartialPartition(member, this.status);
+        this.returned = new ReturnedVoters(member, times, this.voting, this.lease, this.voterSetManager);
     }
 
-    private void raised() {
+    private void onFloorRaised() {
         this.lease.releaseOutdated();
     }
 
@@ -103,55 +103,55 @@ public final class QuorumProtocol {
     }
 
     /** Return the status, which determines whether this member may run any children. */
-    public QuorumStatus quorums() {
-        return this.quorums;
+    public QuorumStatus status() {
+        return this.status;
     }
 
     /** Start renewing the lease, if the strategy requires a quorum. */
     public void begin() {
         if (this.voting.isRequired()) {
-            beat();
+            runPeriodically();
         }
     }
 
     /** Run the periodic checks, renew the lease, and schedule the next run. */
-    private void beat() {
-        this.member.later(this.lease.interval(), this::beat);
+    private void runPeriodically() {
+        this.member.later(this.lease.interval(), this::runPeriodically);
         // These steps may call a strategy, whose failure must not prevent the lease
         // renewal.
-        this.member.survive("Failed to check whether this member may vote", this.voting::read);
-        this.member.survive("Failed to update the voter set", this.chair::look);
-        this.member.survive("Failed to check whether lost voters have rejoined", this.returned::look);
-        this.lease.beat();
-        this.partition.look();
+        this.member.runGuarded("Failed to check whether this member may vote", this.voting::read);
+        this.member.runGuarded("Failed to update the voter set", this.voterSetManager::check);
+        this.member.runGuarded("Failed to check whether lost voters have rejoined", this.returned::check);
+        this.lease.renewPeriodically();
+        this.partition.check();
     }
 
     public void receive(VotingMessage message) {
         switch (message) {
             case VotingMessage.LeaseRequest request -> this.voter.receive(request);
-            case VotingMessage.LeaseAnswer answer -> {
-                this.chair.heardOf(answer.stand().promised());
+            case VotingMessage.LeaseResponse answer -> {
+                this.voterSetManager.observeBallot(answer.status().promised());
                 this.lease.receive(answer);
-                if (this.chair instanceof Arbitration arbitration && arbitration.hasLostVoter()) {
-                    arbitration.look();
+                if (this.voterSetManager instanceof Arbitration arbitration && arbitration.hasLostVoter()) {
+                    arbitration.check();
                 }
             }
             case VotingMessage.GrantRequest request -> this.voter.receive(request);
-            case VotingMessage.GrantAnswer answer -> this.grants.receive(answer);
+            case VotingMessage.GrantResponse answer -> this.grants.receive(answer);
             case VotingMessage.GrantWithdrawal withdrawal -> this.voter.receive(withdrawal);
             case VotingMessage.TableRequest request -> this.voter.receive(request);
-            case VotingMessage.TableAnswer answer -> this.voting.receive(answer);
-            case VotingMessage.Prepare prepare -> this.chair.receive(prepare);
-            case VotingMessage.Promise promise -> this.chair.receive(promise);
-            case VotingMessage.Propose propose -> this.chair.receive(propose);
-            case VotingMessage.Accepted accepted -> this.chair.receive(accepted);
-            case VotingMessage.Unheard unheard -> this.partition.receive(unheard);
+            case VotingMessage.TableResponse answer -> this.voting.receive(answer);
+            case VotingMessage.Prepare prepare -> this.voterSetManager.receive(prepare);
+            case VotingMessage.Promise promise -> this.voterSetManager.receive(promise);
+            case VotingMessage.Propose propose -> this.voterSetManager.receive(propose);
+            case VotingMessage.Accepted accepted -> this.voterSetManager.receive(accepted);
+            case VotingMessage.RemovalRequest unheard -> this.partition.receive(unheard);
         }
     }
 
     /** Handle the arbiter's response, or the failure of the request. */
-    public void receive(CoordinatorInput.Ruled answer) {
-        if (this.chair instanceof Arbitration arbitration) {
+    public void receive(CoordinatorInput.ArbiterResponse answer) {
+        if (this.voterSetManager instanceof Arbitration arbitration) {
             arbitration.receive(answer);
         }
     }
@@ -160,8 +160,8 @@ public final class QuorumProtocol {
      * Return a clause that describes why the arbiter is unreachable, or {@code null} if
      * it is reachable or there is no arbiter. May be called from any thread.
      */
-    public @Nullable String trouble() {
-        return (this.chair instanceof Arbitration arbitration) ? arbitration.trouble() : null;
+    public @Nullable String arbiterFailure() {
+        return (this.voterSetManager instanceof Arbitration arbitration) ? arbitration.arbiterFailure() : null;
     }
 
     /**
@@ -169,18 +169,18 @@ public final class QuorumProtocol {
      * the next member to start does not have to wait. No input may be processed
      * afterward.
      */
-    public List<Effect> farewell() {
-        return (this.chair instanceof Arbitration arbitration) ? arbitration.farewell() : List.of();
+    public List<Effect> shutdownEffects() {
+        return (this.voterSetManager instanceof Arbitration arbitration) ? arbitration.shutdownEffects() : List.of();
     }
 
     /** Send the voter set to a joining member, which might otherwise create its own. */
-    public void greet(String node) {
-        this.chair.tell(node);
+    public void sendVoterSet(String node) {
+        this.voterSetManager.sendVoterSet(node);
     }
 
     /** Release all grants of a member that is permanently down. */
-    public void gone(MemberId member) {
-        this.voter.gone(member);
+    public void memberDown(MemberId member) {
+        this.voter.memberDown(member);
     }
 
     /**
@@ -189,12 +189,12 @@ public final class QuorumProtocol {
      */
     public void membersChanged(boolean gone) {
         if (gone) {
-            this.member.directory().goneOf(this.table.holders()).forEach(this.voter::gone);
+            this.member.membership().departedOf(this.table.holders()).forEach(this.voter::memberDown);
         }
-        if (this.chair instanceof Arbitration arbitration) {
-            arbitration.look();
+        if (this.voterSetManager instanceof Arbitration arbitration) {
+            arbitration.check();
             if (arbitration.hasLostVoter()) {
-                this.lease.askSoon();
+                this.lease.renewSoon();
             }
         }
     }
@@ -204,8 +204,8 @@ public final class QuorumProtocol {
      * if no member uses a quorum.
      */
     public void resize(int members) {
-        if (this.voting.isRequired() || this.voting.hasHeardOfElectorate()) {
-            this.chair.resize(members);
+        if (this.voting.isRequired() || this.voting.knowsVoterSetExists()) {
+            this.voterSetManager.resize(members);
         }
     }
 
@@ -222,8 +222,8 @@ public final class QuorumProtocol {
      * itself and has only learned of the voters from other members.
      */
     public boolean isNeeded() {
-        VoterSet electorate = this.voting.electorate();
-        return this.voting.isRequired() && electorate != null && !this.member.directory().staying().isEmpty()
+        VoterSet electorate = this.voting.voterSet();
+        return this.voting.isRequired() && electorate != null && !this.member.membership().staying().isEmpty()
                 && (electorate.hasVoter(this.member.self()) || !this.lease.isInformed(electorate));
     }
 

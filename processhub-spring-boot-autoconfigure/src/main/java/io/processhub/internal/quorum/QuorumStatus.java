@@ -31,7 +31,7 @@ public final class QuorumStatus {
      * Number of leases for which a leaving member waits for a quorum to accept its
      * removal.
      */
-    private static final int PATIENCE = 10;
+    private static final int LEAVE_TIMEOUT_LEASES = 10;
 
     /**
      * Number of leases for which children stay suspended while all voters respond too
@@ -40,7 +40,7 @@ public final class QuorumStatus {
     private static final int MAX_SUSPENSION = 5;
 
     /** Time after which a member that has never had a quorum logs a warning. */
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
 
     private final LocalMember member;
 
@@ -66,11 +66,11 @@ public final class QuorumStatus {
 
     private boolean everHeld;
 
-    private boolean complained;
+    private boolean warned;
 
     private volatile @Nullable Quorum published;
 
-    private volatile boolean refusing;
+    private volatile boolean rejecting;
 
     /** The quorum size to report before the first check. */
     private final int requiredAtFirst;
@@ -91,7 +91,7 @@ public final class QuorumStatus {
      * members are required, which is the safe choice.
      */
     static int needed(PartitionToleranceStrategy strategy, StrategyGuard guard, int members) {
-        Integer quorum = guard.ask(() -> strategy.quorum(members));
+        Integer quorum = guard.invoke(() -> strategy.quorum(members));
         return (quorum == null) ? members : Math.max(0, quorum);
     }
 
@@ -100,7 +100,7 @@ public final class QuorumStatus {
      * starts wait for the quorum.
      */
     private boolean startupConfirm() {
-        return Boolean.TRUE.equals(this.guard.ask(this.strategy::startupConfirm));
+        return Boolean.TRUE.equals(this.guard.invoke(this.strategy::startupConfirm));
     }
 
     /**
@@ -116,7 +116,7 @@ public final class QuorumStatus {
      * its vote to regain their quorum.
      */
     public boolean isGivenUp() {
-        Duration patience = this.times.duration().multipliedBy(PATIENCE);
+        Duration patience = this.times.duration().multipliedBy(LEAVE_TIMEOUT_LEASES);
         Instant since = this.missingSince.isAfter(this.leavingSince) ? this.missingSince : this.leavingSince;
         return isMissing() && !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(patience));
     }
@@ -127,8 +127,8 @@ public final class QuorumStatus {
     }
 
     /** Return whether starts and stops are rejected. May be called from any thread. */
-    public boolean isRefusing() {
-        return this.refusing;
+    public boolean isRejecting() {
+        return this.rejecting;
     }
 
     /** Return the current status. May be called from any thread. */
@@ -137,11 +137,11 @@ public final class QuorumStatus {
         if (known != null) {
             return known;
         }
-        return new Quorum(this.requiredAtFirst == 0, this.member.directory().members().size(), this.requiredAtFirst);
+        return new Quorum(this.requiredAtFirst == 0, this.member.membership().members().size(), this.requiredAtFirst);
     }
 
     /** Return the error to report for a child while the quorum is missing. */
-    public ChildError refusal(ChildKey key) {
+    public ChildError noQuorumError(ChildKey key) {
         Quorum quorum = published();
         return new ChildError.NoQuorum(key, quorum.visible(), quorum.required());
     }
@@ -151,7 +151,7 @@ public final class QuorumStatus {
      * member resumes, because it may have responses that it has not read yet.
      * @return whether the quorum was lost or gained
      */
-    public boolean look() {
+    public boolean update() {
         if (!this.voting.isRequired()) {
             return false;
         }
@@ -167,15 +167,15 @@ public final class QuorumStatus {
         this.missingSince = (before || this.missingSince == Instant.MAX) ? this.member.now() : this.missingSince;
         this.held = this.lease.isValid() || before && isInGrace();
         this.everHeld |= this.held;
-        this.refusing = isMissing() && !isAwaited();
+        this.rejecting = isMissing() && !isAwaited();
         publish();
         if (before != this.held) {
-            tell();
+            publishChange();
         }
-        else if (!this.everHeld && !this.complained && !this.member.now().isBefore(this.missingSince.plus(LONG))) {
-            this.complained = true;
+        else if (!this.everHeld && !this.warned && !this.member.now().isBefore(this.missingSince.plus(WARNING_DELAY))) {
+            this.warned = true;
             this.member.warn("No quorum has been reached since this member started: " + published().lack()
-            + ". No children will run on this member until there is a quorum." + silent());
+                    + ". No children will run on this member until there is a quorum." + describeSilentVoters());
         }
         return before != this.held;
     }
@@ -183,7 +183,7 @@ public final class QuorumStatus {
     private boolean isInGrace() {
         LeaseTimes lease = this.times;
         return this.member.now().isBefore(this.lease.until().plus(lease.grace()))
-                || this.member.now().isBefore(this.awakeSince.plus(lease.wakingTime())) || isWaitingForAllVoters();
+                || this.member.now().isBefore(this.awakeSince.plus(lease.resumeGrace())) || isWaitingForAllVoters();
     }
 
     /**
@@ -192,8 +192,8 @@ public final class QuorumStatus {
      * respond or to be evicted, instead of being stopped and started again.
      */
     private boolean isWaitingForAllVoters() {
-        VoterSet electorate = this.voting.electorate();
-        if (electorate == null || !electorate.isRuled() || !electorate.hasVoter(this.member.self())) {
+        VoterSet electorate = this.voting.voterSet();
+        if (electorate == null || !electorate.isArbitrated() || !electorate.hasVoter(this.member.self())) {
             return false;
         }
         Duration duration = this.times.duration();
@@ -205,27 +205,28 @@ public final class QuorumStatus {
                 && (this.awakeSince.isAfter(leaseAgo) || LiveVoterSelector.voters(electorate)
                     .keySet()
                     .stream()
-                    .allMatch((voter) -> this.lease.heard(voter).isAfter(leaseAgo.minus(duration))));
+                    .allMatch((voter) -> this.lease.lastResponse(voter).isAfter(leaseAgo.minus(duration))));
     }
 
     private void publish() {
-        VoterSet electorate = this.voting.electorate();
-        int visible = (electorate == null) ? this.member.directory().members().size() : this.lease.answering().size();
+        VoterSet electorate = this.voting.voterSet();
+        int visible = (electorate == null) ? this.member.membership().members().size()
+                : this.lease.responsiveVoters().size();
         int required = (electorate == null)
-                ? needed(this.strategy, this.guard, this.member.directory().members().size()) : electorate.quorum();
+                ? needed(this.strategy, this.guard, this.member.membership().members().size()) : electorate.quorum();
         Quorum now = new Quorum(this.held, visible, required);
         if (!now.equals(this.published)) {
             this.published = now;
         }
     }
 
-    private void tell() {
+    private void publishChange() {
         Quorum now = published();
-        this.member.tell(this.held ? new ProcessHubEvent.QuorumRegained(now.visible(), now.required())
+        this.member.publishEvent(this.held ? new ProcessHubEvent.QuorumRegained(now.visible(), now.required())
                 : new ProcessHubEvent.QuorumLost(now.visible(), now.required()));
-        String silent = silent();
+        String silent = describeSilentVoters();
         if (!this.held && !silent.isEmpty()) {
-            this.member.note("This member lost its quorum." + silent);
+            this.member.info("This member lost its quorum." + silent);
         }
     }
 
@@ -233,8 +234,8 @@ public final class QuorumStatus {
      * Return a sentence that lists the unresponsive voters, to be appended to a log
      * message, or an empty string if there are none.
      */
-    private String silent() {
-        List<String> silent = this.voting.without(this.lease.answering());
+    private String describeSilentVoters() {
+        List<String> silent = this.voting.without(this.lease.responsiveVoters());
         return silent.isEmpty() ? "" : " Unresponsive voters: " + silent;
     }
 

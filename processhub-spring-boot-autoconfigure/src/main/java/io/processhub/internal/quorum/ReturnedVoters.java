@@ -29,7 +29,7 @@ final class ReturnedVoters {
      * Longer than any pause that a member can survive without being removed from the
      * cluster.
      */
-    private static final Duration PATIENCE = MembershipView.SILENCE;
+    private static final Duration RESET_DELAY = MembershipView.SILENCE;
 
     private final LocalMember member;
 
@@ -39,7 +39,7 @@ final class ReturnedVoters {
 
     private final Lease lease;
 
-    private final VoterSetManager chair;
+    private final VoterSetManager voterSetManager;
 
     /** The member names of the voters that this member has seen, by address. */
     private final Map<String, String> names = new HashMap<>();
@@ -51,25 +51,25 @@ final class ReturnedVoters {
 
     private @Nullable Instant since;
 
-    ReturnedVoters(LocalMember member, LeaseTimes times, Voting voting, Lease lease, VoterSetManager chair) {
+    ReturnedVoters(LocalMember member, LeaseTimes times, Voting voting, Lease lease, VoterSetManager voterSetManager) {
         this.member = member;
         this.times = times;
         this.voting = voting;
         this.lease = lease;
-        this.chair = chair;
+        this.voterSetManager = voterSetManager;
     }
 
     /**
      * Reset the voter set if a majority of the voters has rejoined with new addresses.
      * Must be called periodically.
      */
-    void look() {
-        VoterSet present = this.voting.electorate();
-        if (present == null || present.isRuled()) {
+    void check() {
+        VoterSet present = this.voting.voterSet();
+        if (present == null || present.isArbitrated()) {
             return;
         }
-        List<Member> here = this.member.directory().members();
-        note(present, here);
+        List<Member> here = this.member.membership().members();
+        recordNames(present, here);
         Instant first = this.since;
         if (!this.voting.mayVote() || !isOver(present, here)) {
             this.since = null;
@@ -77,15 +77,15 @@ final class ReturnedVoters {
         else if (first == null) {
             this.since = this.member.now();
         }
-        else if (!this.member.now().isBefore(first.plus(PATIENCE).plus(turn(here)))) {
+        else if (!this.member.now().isBefore(first.plus(RESET_DELAY).plus(staggerDelay(here)))) {
             this.since = null;
             this.member.warn("A majority of voters rejoined with new addresses (matched by"
-            + " processhub.cluster.member-name). Resetting the voter set to the current members.");
-            this.chair.resize(present.resizedTo());
+                    + " processhub.cluster.member-name). Resetting the voter set to the current members.");
+            this.voterSetManager.resize(present.resizedTo());
         }
     }
 
-    private void note(VoterSet present, List<Member> here) {
+    private void recordNames(VoterSet present, List<Member> here) {
         Map<String, String> seen = new HashMap<>();
         for (Member member : here) {
             String address = member.id().address();
@@ -97,8 +97,8 @@ final class ReturnedVoters {
             String other = seen.put(name, address);
             if (other != null && !other.equals(address) && this.shared.add(name)) {
                 this.member.warn("Members " + other + " and " + address + " have the same name '" + name
-                + "'. This name will no longer be used to recognize rejoining voters."
-                + " Give each member a unique processhub.cluster.member-name.");
+                        + "'. This name will no longer be used to recognize rejoining voters."
+                        + " Give each member a unique processhub.cluster.member-name.");
             }
         }
         this.names.keySet().removeIf((address) -> !present.voters().containsKey(address));
@@ -112,7 +112,7 @@ final class ReturnedVoters {
     private boolean isOver(VoterSet present, List<Member> here) {
         Set<String> addresses = here.stream().map((member) -> member.id().address()).collect(Collectors.toSet());
         Set<String> returned = here.stream()
-            .filter((member) -> !present.hasLetIn(member.id()))
+            .filter((member) -> !present.hasAdmitted(member.id()))
             .map((member) -> member.labels().getOrDefault(Member.NAME_LABEL, ""))
             .filter((name) -> !this.shared.contains(name))
             .collect(Collectors.toSet());
@@ -121,7 +121,7 @@ final class ReturnedVoters {
             .stream()
             .filter((address) -> !addresses.contains(address))
             .toList();
-        long gone = lost.size() + here.stream().filter((member) -> hasForgotten(present, member.id())).count();
+        long gone = lost.size() + here.stream().filter((member) -> isRestarted(present, member.id())).count();
         return !lost.isEmpty() && gone > present.voters().size() - present.majority()
                 && lost.stream().allMatch((address) -> returned.contains(this.names.getOrDefault(address, "?")));
     }
@@ -130,9 +130,9 @@ final class ReturnedVoters {
      * Return whether a member has the address of a voter but does not vote in its place
      * yet.
      */
-    private boolean hasForgotten(VoterSet present, MemberId member) {
+    private boolean isRestarted(VoterSet present, MemberId member) {
         Term letIn = present.admission(member);
-        return letIn != null && !present.hasLetIn(member) && !member.equals(this.member.self())
+        return letIn != null && !present.hasAdmitted(member) && !member.equals(this.member.self())
                 && !this.lease.hasConfirmed(member, letIn);
     }
 
@@ -140,8 +140,8 @@ final class ReturnedVoters {
      * Return this member's additional delay. Several members may detect the condition,
      * but only one should act.
      */
-    private Duration turn(List<Member> here) {
-        return this.times.duration().multipliedBy(2L * here.indexOf(this.member.directory().self()));
+    private Duration staggerDelay(List<Member> here) {
+        return this.times.duration().multipliedBy(2L * here.indexOf(this.member.membership().self()));
     }
 
 }

@@ -30,29 +30,29 @@ final class Voter {
 
     void receive(VotingMessage.LeaseRequest request) {
         Voting voting = this.voting;
-        voting.adopt(request.electorate(), false);
+        voting.adopt(request.voterSet(), false);
         if (this.table.isOld(request) || !voting.mayVote() && !voting.isBeyond(request.term())) {
             return;
         }
         boolean counts = voting.mayVote() && voting.term().equals(request.term());
         Map<ChildKey, Long> contested = counts ? this.table.renew(request, this.member.now()) : null;
         this.member.send(request.replyTo(),
-                new VotingMessage.LeaseAnswer(this.member.self(), request.sequence(), contested != null,
-                        (contested == null) ? Map.of() : contested, voting.stand(request.term()),
+                new VotingMessage.LeaseResponse(this.member.self(), request.sequence(), contested != null,
+                        (contested == null) ? Map.of() : contested, voting.status(request.term()),
                         this.times.duration()));
     }
 
     void receive(VotingMessage.GrantRequest request) {
         Voting voting = this.voting;
-        voting.adopt(request.electorate(), false);
+        voting.adopt(request.voterSet(), false);
         if (!voting.mayVote() && !voting.isBeyond(request.term())) {
             return;
         }
         boolean counts = voting.mayVote() && voting.term().equals(request.term());
         this.member.send(request.replyTo(),
-                new VotingMessage.GrantAnswer(this.member.self(), request.sequence(), counts,
+                new VotingMessage.GrantResponse(this.member.self(), request.sequence(), counts,
                         counts ? this.table.grant(request, this.member.now()) : Map.of(),
-                        voting.stand(request.term())));
+                        voting.status(request.term())));
     }
 
     void receive(VotingMessage.GrantWithdrawal withdrawal) {
@@ -60,15 +60,15 @@ final class Voter {
     }
 
     /** Release all grants of a member that is permanently down. */
-    void gone(MemberId member) {
-        this.table.gone(member);
+    void memberDown(MemberId member) {
+        this.table.releaseAll(member);
     }
 
     void receive(VotingMessage.TableRequest request) {
         List<List<VotingMessage.Grant>> parts = Outbox.chunks(this.table.all());
         for (int i = 0; i < Math.max(1, parts.size()); i++) {
             this.member.send(request.replyTo(),
-                    new VotingMessage.TableAnswer(this.member.self(), request.number(), this.voting.stand(Term.NONE),
+                    new VotingMessage.TableResponse(this.member.self(), request.number(), this.voting.status(Term.NONE),
                             this.table.floor(), i, Math.max(1, parts.size()),
                             parts.isEmpty() ? List.of() : parts.get(i)));
         }

@@ -7,10 +7,10 @@ import io.processhub.internal.protocol.VotingMessage;
 interface VoterSetManager {
 
     /** Change the voter set if necessary. Must be called periodically. */
-    void look();
+    void check();
 
     /** Send the voter set to a joining member, which might otherwise create its own. */
-    void tell(String node);
+    void sendVoterSet(String node);
 
     /** Reset the voter set to a cluster size that is known for certain. */
     void resize(int members);
@@ -19,7 +19,7 @@ interface VoterSetManager {
     void receive(VotingMessage.Propose propose);
 
     /** Record a ballot that another member has started. */
-    default void heardOf(Term promised) {
+    default void observeBallot(Term promised) {
         // There are no ballots under an arbiter.
     }
 

@@ -18,13 +18,13 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
 
     private final boolean required;
 
-    private @Nullable VoterSet electorate;
+    private @Nullable VoterSet voterSet;
 
     private Instant adoptedAt = Instant.MIN;
 
     private boolean missed;
 
-    private String noted = "";
+    private String lastLogged = "";
 
     /**
      * Create an instance that does not know a voter set yet.
@@ -44,17 +44,17 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return this.required;
     }
 
-    public @Nullable VoterSet electorate() {
-        return this.electorate;
+    public @Nullable VoterSet voterSet() {
+        return this.voterSet;
     }
 
     Term term() {
-        return (this.electorate == null) ? Term.NONE : this.electorate.term();
+        return (this.voterSet == null) ? Term.NONE : this.voterSet.term();
     }
 
     /** Return the epoch floor, which every granted epoch must exceed. */
     long floor() {
-        return (this.electorate == null) ? 0 : this.electorate.floor();
+        return (this.voterSet == null) ? 0 : this.voterSet.floor();
     }
 
     /** Return when this member adopted the current voter set. */
@@ -64,9 +64,13 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
 
     /** Return the connected voters, including this member if it is a voter. */
     List<Member> voters() {
-        VoterSet present = this.electorate;
+        VoterSet present = this.voterSet;
         return (present == null) ? List.of()
-                : this.member.directory().members().stream().filter((member) -> present.hasVoter(member.id())).toList();
+                : this.member.membership()
+                    .members()
+                    .stream()
+                    .filter((member) -> present.hasVoter(member.id()))
+                    .toList();
     }
 
     /**
@@ -74,46 +78,46 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
      * received the set. A member that can reach only this one must not create another
      * set.
      */
-    public boolean hasHeardOfElectorate() {
-        return this.electorate != null || this.missed;
+    public boolean knowsVoterSetExists() {
+        return this.voterSet != null || this.missed;
     }
 
     /**
      * Record that a voter set exists, although this member may not have received it yet.
      */
-    public void missElectorate() {
+    public void markVoterSetExists() {
         this.missed = true;
     }
 
     /** Return the addresses of all voters except the given ones. */
     List<String> without(List<String> some) {
-        List<String> others = (this.electorate == null) ? new ArrayList<>()
-                : new ArrayList<>(this.electorate.voters().keySet());
+        List<String> others = (this.voterSet == null) ? new ArrayList<>()
+                : new ArrayList<>(this.voterSet.voters().keySet());
         others.removeAll(some);
         return others;
     }
 
     void follow(VoterSet later) {
-        this.electorate = later;
+        this.voterSet = later;
         this.adoptedAt = this.member.now();
     }
 
     /**
      * Log the voter set if it has changed. Consecutive terms can have the same voters.
      */
-    void note(VoterSet later) {
+    void logVoterSet(VoterSet later) {
         String voters = later.voters().isEmpty() ? "Starting with a new voter set: all previous members have shut down."
                 : text(later);
-        if (!voters.equals(this.noted)) {
-            this.noted = voters;
-            this.member.note(voters);
+        if (!voters.equals(this.lastLogged)) {
+            this.lastLogged = voters;
+            this.member.info(voters);
         }
     }
 
     private String text(VoterSet later) {
         String votes = mayVote() ? "This member is an active voter." : "This member is joining as a voter.";
-        return "Voters are [" + String.join(", ", later.voters().keySet()) + "] with a quorum of " + later.quorum() + ". "
-        + (later.hasVoter(this.member.self()) ? votes : "This member is not currently a voter.");
+        return "Voters are [" + String.join(", ", later.voters().keySet()) + "] with a quorum of " + later.quorum()
+                + ". " + (later.hasVoter(this.member.self()) ? votes : "This member is not currently a voter.");
     }
 
     /** Return whether this member's votes count. */
@@ -125,7 +129,7 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
      */
     abstract boolean isBeyond(Term asked);
 
-    abstract VotingMessage.Stand stand(Term asked);
+    abstract VotingMessage.VoterStatus status(Term asked);
 
     /**
      * Adopt a later voter set if that is permitted, and return whether it was adopted.
@@ -135,6 +139,6 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     /** Read the grants of the other voters if necessary. Must be called periodically. */
     abstract void read();
 
-    abstract void receive(VotingMessage.TableAnswer answer);
+    abstract void receive(VotingMessage.TableResponse answer);
 
 }

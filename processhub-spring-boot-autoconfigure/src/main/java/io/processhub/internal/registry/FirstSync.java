@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class FirstSync {
 
     /** How long to wait for the next batch of records, in retry delays. */
-    private static final int PATIENCE = 3;
+    private static final int TIMEOUT_FACTOR = 3;
 
     private final LocalMember member;
 
@@ -39,11 +39,11 @@ public final class FirstSync {
     /** The members that have been queried. Each is tried once before any is retried. */
     private final Set<MemberId> tried = new HashSet<>();
 
-    private @Nullable MemberId asked;
+    private @Nullable MemberId currentSource;
 
-    private Instant askAgainAt = Instant.MIN;
+    private Instant retryAt = Instant.MIN;
 
-    private volatile boolean over;
+    private volatile boolean complete;
 
     FirstSync(LocalMember member, RegistryView view, SynchronizationCalls strategy, Duration retryDelay) {
         this.member = member;
@@ -56,8 +56,8 @@ public final class FirstSync {
      * Return whether this member has received all records, or no member had any. May be
      * called from any thread.
      */
-    public boolean isOver() {
-        return this.over;
+    public boolean isComplete() {
+        return this.complete;
     }
 
     /**
@@ -66,15 +66,15 @@ public final class FirstSync {
      */
     public void merged() {
         if (this.view.size() == 0) {
-            this.over = false;
+            this.complete = false;
             this.informed.clear();
             this.tried.clear();
-            this.asked = null;
+            this.currentSource = null;
         }
     }
 
-    public void heard(Message.Hello hello) {
-        if (hello.informed() && !this.over) {
+    public void onHello(Message.Hello hello) {
+        if (hello.informed() && !this.complete) {
             this.informed.add(hello.member().id());
         }
     }
@@ -84,12 +84,12 @@ public final class FirstSync {
      * or its response may have been lost. It is retried after the other members, as long
      * as the latest node has joined only recently.
      */
-    public void look() {
-        boolean meeting = !this.member.directory().isAcquainted() && isFresh(this.retryDelay);
-        if (this.over || meeting || isWaiting()) {
+    public void requestIfDue() {
+        boolean meeting = !this.member.membership().knowsAllNodes() && isFresh(this.retryDelay);
+        if (this.complete || meeting || isWaiting()) {
             return;
         }
-        List<Member> sources = this.member.directory()
+        List<Member> sources = this.member.membership()
             .others()
             .stream()
             .filter((member) -> this.informed.contains(member.id()))
@@ -102,31 +102,31 @@ public final class FirstSync {
         sources.stream()
             .filter((member) -> !this.tried.contains(member.id()))
             .findFirst()
-            .ifPresentOrElse(this::ask,
-                    () -> this.over = this.member.directory().isAcquainted() || !isFresh(MembershipView.SILENCE));
+            .ifPresentOrElse(this::requestFrom,
+                    () -> this.complete = this.member.membership().knowsAllNodes() || !isFresh(MembershipView.SILENCE));
     }
 
     /** Return whether the latest node joined less than the given time ago. */
     private boolean isFresh(Duration time) {
-        return this.member.now().isBefore(this.member.directory().lastArrival().plus(time));
+        return this.member.now().isBefore(this.member.membership().lastArrival().plus(time));
     }
 
     private boolean isWaiting() {
-        return this.asked != null && this.member.directory().isHere(this.asked)
-                && this.member.now().isBefore(this.askAgainAt);
+        return this.currentSource != null && this.member.membership().isPresent(this.currentSource)
+                && this.member.now().isBefore(this.retryAt);
     }
 
-    private void ask(Member source) {
-        this.asked = source.id();
+    private void requestFrom(Member source) {
+        this.currentSource = source.id();
         this.tried.add(source.id());
-        goesOn();
+        extendTimeout();
         this.member.send(source.node(),
-                new Message.SyncRequest(this.member.directory().self().node(), this.view.digest()));
+                new Message.SyncRequest(this.member.membership().self().node(), this.view.digest()));
     }
 
     /** Extend the timeout, because more records may follow. */
-    public void goesOn() {
-        this.askAgainAt = this.member.now().plus(this.retryDelay.multipliedBy(PATIENCE));
+    public void extendTimeout() {
+        this.retryAt = this.member.now().plus(this.retryDelay.multipliedBy(TIMEOUT_FACTOR));
     }
 
     /**
@@ -134,17 +134,17 @@ public final class FirstSync {
      * member that is still synchronizing ignores the request.
      */
     public void receive(Message.SyncRequest request) {
-        if (!this.over) {
+        if (!this.complete) {
             return;
         }
         List<Long> ours = this.view.digest();
-        if (request.buckets().size() == ours.size() && this.strategy.fillsNewcomers()) {
+        if (request.buckets().size() == ours.size() && this.strategy.sendsInitialCopy()) {
             BitSet different = new BitSet();
             for (int i = 0; i < ours.size(); i++) {
                 different.set(i, !ours.get(i).equals(request.buckets().get(i)));
             }
-            for (List<ChildRecord> chunk : Outbox.chunks(this.view.rows(different))) {
-                this.member.send(request.replyTo(), new Message.Rows(chunk));
+            for (List<ChildRecord> chunk : Outbox.chunks(this.view.recordsIn(different))) {
+                this.member.send(request.replyTo(), new Message.Records(chunk));
             }
         }
         this.member.send(request.replyTo(), new Message.SyncEnd());
@@ -152,7 +152,7 @@ public final class FirstSync {
 
     /** Complete the synchronization. All records were sent before the end marker. */
     public void end() {
-        this.over = true;
+        this.complete = true;
     }
 
 }

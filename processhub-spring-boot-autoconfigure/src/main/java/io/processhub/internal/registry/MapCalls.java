@@ -68,7 +68,7 @@ public final class MapCalls {
     }
 
     /** Discard the entry for a child that this member does not hold. */
-    public void forgetTaken(ChildKey key) {
+    public void clearTaken(ChildKey key) {
         this.taken.remove(key);
     }
 
@@ -114,14 +114,14 @@ public final class MapCalls {
      * Apply the map's response to the view. If the map has lost a record that the view
      * still has, the record is restored.
      */
-    public void learn(RegistryCommand command, @Nullable ChildRecord row) {
-        ChildRecord known = this.view.row(command.key());
+    public void applyResponse(RegistryCommand command, @Nullable ChildRecord row) {
+        ChildRecord known = this.view.get(command.key());
         Claim own = (row == null) ? null : row.claimOf(this.member.self());
         if (own != null && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
             this.taken.put(command.key(), own.epoch());
         }
         if (row != null) {
-            if (this.updates.learn(row)) {
+            if (this.updates.apply(row)) {
                 this.member.outbox().publish(row);
             }
             else if (known != null && known.isNewerThan(row)) {
@@ -132,14 +132,14 @@ public final class MapCalls {
             restore(known);
         }
         else if (command instanceof RegistryCommand.Purge) {
-            this.view.forget(command.key());
+            this.view.evict(command.key());
         }
     }
 
     /** Restore a record from the view to the map. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void restore(ChildRecord row) {
-        if (!isBusy(row.key()) && !this.quorum.quorums().isMissing()) {
+        if (!isBusy(row.key()) && !this.quorum.status().isMissing()) {
             long unseen = Math.max(row.epoch() + RegistryCommand.UNSEEN, this.member.freshEpoch());
             // The voters remember their grants, so under a quorum no epoch goes unseen.
             add(new RegistryCommand.Restore(row, this.quorum.voting().isRequired() ? row.epoch() : unseen));

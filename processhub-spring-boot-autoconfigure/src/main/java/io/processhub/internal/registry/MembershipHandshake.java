@@ -32,7 +32,7 @@ public final class MembershipHandshake {
     private final Runnable changed;
 
     /** The member list of which the other components were last notified. */
-    private List<Member> told;
+    private List<Member> notifiedMembers;
 
     /**
      * Create an instance.
@@ -46,81 +46,81 @@ public final class MembershipHandshake {
         this.helloInterval = helloInterval;
         this.retryDelay = retryDelay;
         this.changed = changed;
-        this.told = member.directory().members();
+        this.notifiedMembers = member.membership().members();
     }
 
     public void begin() {
-        everyone();
-        nudge();
+        helloAllPeriodically();
+        retrySilentNodes();
     }
 
-    private void everyone() {
-        this.member.later(this.helloInterval, this::everyone);
-        this.member.directory().otherNodes().forEach((node) -> hello(node, false));
+    private void helloAllPeriodically() {
+        this.member.later(this.helloInterval, this::helloAllPeriodically);
+        this.member.membership().otherNodes().forEach((node) -> hello(node, false));
     }
 
     /**
      * Resend the hello to nodes that have not responded. A node that does not run the hub
      * never responds, which is not an error.
      */
-    private void nudge() {
-        this.member.later(this.retryDelay, this::nudge);
-        if (this.member.now().isBefore(this.member.directory().lastArrival().plus(MembershipView.SILENCE))) {
-            this.member.directory().silent().forEach((node) -> hello(node, false));
+    private void retrySilentNodes() {
+        this.member.later(this.retryDelay, this::retrySilentNodes);
+        if (this.member.now().isBefore(this.member.membership().lastArrival().plus(MembershipView.SILENCE))) {
+            this.member.membership().silent().forEach((node) -> hello(node, false));
         }
     }
 
     private void hello(String node, boolean answer) {
         this.member.send(node,
-                new Message.Hello(this.member.directory().self(), answer, this.voting.hasHeardOfElectorate(),
-                        this.registry.retention().missesMember(), this.registry.firstSync().isOver(),
-                        this.member.directory().profile(this.member.self())));
+                new Message.Hello(this.member.membership().self(), answer, this.voting.knowsVoterSetExists(),
+                        this.registry.retention().missesMember(), this.registry.firstSync().isComplete(),
+                        this.member.membership().profile(this.member.self())));
     }
 
     public void nodesChanged(CoordinatorInput.NodesChanged signal) {
-        tellChanges();
-        String formerNode = this.member.directory().self().node();
-        Set<String> formerNodes = Set.copyOf(this.member.directory().otherNodes());
-        if (this.member.directory().nodes(signal, this.member.now())) {
+        publishChanges();
+        String formerNode = this.member.membership().self().node();
+        Set<String> formerNodes = Set.copyOf(this.member.membership().otherNodes());
+        if (this.member.membership().nodes(signal, this.member.now())) {
             this.registry.firstSync().merged();
         }
         boolean renamed = !formerNode.equals(signal.self());
-        this.member.directory()
+        this.member.membership()
             .otherNodes()
             .stream()
             .filter((node) -> renamed || !formerNodes.contains(node))
             .forEach((node) -> hello(node, false));
-        tellChanges();
+        publishChanges();
     }
 
     /**
-     * Register a member. Notifications are deferred to {@link #tellChanges} because many
-     * members may join at once, but a join is always published before the same member's
-     * departure.
+     * Register a member. Notifications are deferred to {@link #publishChanges} because
+     * many members may join at once, but a join is always published before the same
+     * member's departure.
      */
     public void receive(Message.Hello hello) {
-        if (!this.member.directory().introduce(hello.member(), this.member.now())) {
+        if (!this.member.membership().introduce(hello.member(), this.member.now())) {
             return;
         }
-        this.member.directory().profile(hello.member().id(), hello.profile());
+        this.member.membership().profile(hello.member().id(), hello.profile());
         if (hello.knowsVoters()) {
-            this.voting.missElectorate();
+            this.voting.markVoterSetExists();
         }
-        this.registry.retention().heard(hello);
-        this.registry.firstSync().heard(hello);
-        if (!hello.answer()) {
+        this.registry.retention().onHello(hello);
+        this.registry.firstSync().onHello(hello);
+        if (!hello.reply()) {
             hello(hello.member().node(), true);
         }
-        Member.Application own = this.member.directory().self().application();
+        Member.Application own = this.member.membership().self().application();
         Member.Application theirs = hello.member().application();
         if (theirs.isSameAs(own) && theirs.since() < own.since()) {
             // The other members receive this change when this member accepts children.
-            this.member.directory().change((self) -> self.withApplication(own.since(theirs.since())));
+            this.member.membership().change((self) -> self.withApplication(own.since(theirs.since())));
         }
     }
 
     public void absent(CoordinatorInput.Absent absent) {
-        this.member.directory().absent(absent.node());
+        this.member.membership().absent(absent.node());
     }
 
     /**
@@ -128,11 +128,11 @@ public final class MembershipHandshake {
      * manages the voter set and may have missed it, because the sender cannot resend it.
      */
     public void receive(Message.Goodbye goodbye) {
-        tellChanges();
-        boolean news = this.voting.isRequired() && !this.member.directory().saidGoodbye(goodbye.member());
-        this.member.directory().leave(goodbye.member(), this.member.now());
-        tellChanges();
-        this.member.directory()
+        publishChanges();
+        boolean news = this.voting.isRequired() && !this.member.membership().saidGoodbye(goodbye.member());
+        this.member.membership().leave(goodbye.member(), this.member.now());
+        publishChanges();
+        this.member.membership()
             .staying()
             .stream()
             .findFirst()
@@ -146,7 +146,7 @@ public final class MembershipHandshake {
      */
     @SuppressWarnings("deprecation")
     public void cordon(boolean on) {
-        List<Member> members = this.member.directory().members();
+        List<Member> members = this.member.membership().members();
         change((self) -> on ? self.withStatus(Member.Status.CORDONED) : self.isUp() ? self
                 : self.withStatus(Member.Status.UP).withPlace(Succession.firstPlaceOf(self, members)));
     }
@@ -154,13 +154,13 @@ public final class MembershipHandshake {
     /**
      * Update this member's place, because a member that it should succeed may be leaving.
      */
-    private void keepPlace() {
-        Member self = this.member.directory().self();
+    private void updatePlace() {
+        Member self = this.member.membership().self();
         @SuppressWarnings("deprecation")
-        String place = Succession.placeOf(self, this.member.directory().members());
+        String place = Succession.placeOf(self, this.member.membership().members());
         if (!place.equals(self.place())) {
-            this.member.directory().change((member) -> member.withPlace(place));
-            greet();
+            this.member.membership().change((member) -> member.withPlace(place));
+            broadcastHello();
         }
     }
 
@@ -168,24 +168,24 @@ public final class MembershipHandshake {
      * Change this member's description, such as its status or weight, and broadcast it.
      */
     public void change(UnaryOperator<Member> change) {
-        this.member.directory().change(change);
-        greet();
-        tellChanges();
+        this.member.membership().change(change);
+        broadcastHello();
+        publishChanges();
     }
 
     /** Send this member's current description to all other nodes immediately. */
-    public void greet() {
-        this.member.directory().otherNodes().forEach((node) -> hello(node, true));
+    public void broadcastHello() {
+        this.member.membership().otherNodes().forEach((node) -> hello(node, true));
     }
 
     /** Ask all members to refresh the child sources that they poll. */
     public void refresh() {
-        this.member.directory().others().forEach((other) -> this.member.send(other.node(), new Message.Refresh()));
-        tell(new ProcessHubEvent.RefreshWanted());
+        this.member.membership().others().forEach((other) -> this.member.send(other.node(), new Message.Refresh()));
+        publish(new ProcessHubEvent.RefreshWanted());
     }
 
     public void goodbye() {
-        this.member.directory()
+        this.member.membership()
             .otherNodes()
             .forEach((node) -> this.member.send(node, new Message.Goodbye(this.member.self())));
     }
@@ -193,24 +193,24 @@ public final class MembershipHandshake {
     /**
      * Publish the membership changes since the last call and notify the other components.
      */
-    public void tellChanges() {
-        List<Member> before = this.told;
-        if (!before.equals(this.member.directory().members())) {
-            keepPlace();
+    public void publishChanges() {
+        List<Member> before = this.notifiedMembers;
+        if (!before.equals(this.member.membership().members())) {
+            updatePlace();
         }
-        List<Member> after = this.member.directory().members();
+        List<Member> after = this.member.membership().members();
         if (before.equals(after)) {
             return;
         }
-        this.told = after;
+        this.notifiedMembers = after;
         Set<MemberId> known = ids(before);
         Set<MemberId> here = ids(after);
         after.stream()
             .filter((member) -> !known.contains(member.id()))
-            .forEach((member) -> tell(new ProcessHubEvent.MemberJoined(member)));
+            .forEach((member) -> publish(new ProcessHubEvent.MemberJoined(member)));
         before.stream()
             .filter((member) -> !here.contains(member.id()))
-            .forEach((member) -> tell(new ProcessHubEvent.MemberLeft(member)));
+            .forEach((member) -> publish(new ProcessHubEvent.MemberLeft(member)));
         this.changed.run();
     }
 
@@ -218,8 +218,8 @@ public final class MembershipHandshake {
         return members.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    private void tell(ProcessHubEvent event) {
-        this.member.tell(event);
+    private void publish(ProcessHubEvent event) {
+        this.member.publishEvent(event);
     }
 
 }

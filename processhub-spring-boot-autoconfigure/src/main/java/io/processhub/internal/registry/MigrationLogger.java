@@ -23,9 +23,9 @@ final class MigrationLogger {
     private static final Duration QUIET = Duration.ofSeconds(1);
 
     /** The maximum delay of the line while children keep arriving. */
-    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(10);
 
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_NAMED = 20;
 
     private final LocalMember member;
 
@@ -62,7 +62,7 @@ final class MigrationLogger {
 
         private void add(ChildKey key) {
             this.count++;
-            if (this.named.size() < MOST_NAMED) {
+            if (this.named.size() < MAX_NAMED) {
                 this.named.add(key);
             }
         }
@@ -82,20 +82,20 @@ final class MigrationLogger {
         this.last = this.member.now();
         if (this.arrived.isEmpty()) {
             this.first = this.last;
-            this.member.later(QUIET, this::look);
+            this.member.later(QUIET, this::logIfDue);
         }
         this.arrived.computeIfAbsent(origin, (_) -> new Arrived()).add(key);
     }
 
-    private void look() {
+    private void logIfDue() {
         Instant now = this.member.now();
         Instant due = this.last.plus(QUIET);
-        if (now.isBefore(due) && now.isBefore(this.first.plus(LONGEST))) {
-            this.member.later(Duration.between(now, due), this::look);
+        if (now.isBefore(due) && now.isBefore(this.first.plus(MAX_DELAY))) {
+            this.member.later(Duration.between(now, due), this::logIfDue);
             return;
         }
-        this.arrived.forEach((origin, children) -> this.member.note(origin.text(this.member.self()) + ": "
-                + children.count + " " + children.named + ((children.count > MOST_NAMED) ? " and more" : "")));
+        this.arrived.forEach((origin, children) -> this.member.info(origin.text(this.member.self()) + ": "
+                + children.count + " " + children.named + ((children.count > MAX_NAMED) ? " and more" : "")));
         this.arrived.clear();
     }
 

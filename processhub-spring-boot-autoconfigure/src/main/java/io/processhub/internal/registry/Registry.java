@@ -25,13 +25,13 @@ public final class Registry {
 
     private final MapCalls calls;
 
-    private final Retention retention;
+    private final TombstoneRetention retention;
 
     private final FirstSync firstSync;
 
     private final Synchronizer synchronizer;
 
-    private final RegistryBroadcaster publisher;
+    private final RegistryBroadcaster broadcaster;
 
     private final UpdateRequests updateRequests;
 
@@ -50,35 +50,35 @@ public final class Registry {
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
         this.updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member), new HashMap<>());
         this.calls = new MapCalls(member, this.updates, quorum);
-        this.retention = new Retention(member, view, tombstoneRetention);
+        this.retention = new TombstoneRetention(member, view, tombstoneRetention);
         this.firstSync = new FirstSync(member, view, strategy, retryDelay);
         this.synchronizer = new Synchronizer(member, this.updates, this.calls, this.retention, strategy, quorum,
                 retryDelay);
-        this.publisher = new RegistryBroadcaster(member, view, strategy);
-        this.updateRequests = new UpdateRequests(member, view, this.calls, quorum.quorums());
+        this.broadcaster = new RegistryBroadcaster(member, view, strategy);
+        this.updateRequests = new UpdateRequests(member, view, this.calls, quorum.status());
     }
 
     /**
      * Apply a record to the view if it is newer, and queue its child for reconciliation.
      * @return whether the record was newer
      */
-    public boolean learn(ChildRecord row) {
-        return this.updates.learn(row);
+    public boolean apply(ChildRecord row) {
+        return this.updates.apply(row);
     }
 
     /** Log that a child that was stopped on this member is running here again. */
     public void runsAgain(ChildKey key) {
-        this.updates.notes().again(key);
+        this.updates.migrationLogger().again(key);
     }
 
-    public void receive(Message.Rows rows) {
-        this.firstSync.goesOn();
-        this.synchronizer.learn(rows.rows());
+    public void receive(Message.Records rows) {
+        this.firstSync.extendTimeout();
+        this.synchronizer.apply(rows.records());
     }
 
     /** Apply gossiped records, and forward those that were new to this member. */
-    public void receive(Message.Rumours rumours) {
-        this.publisher.passOn(this.synchronizer.learn(rumours.rows()));
+    public void receive(Message.GossipRecords rumours) {
+        this.broadcaster.forward(this.synchronizer.apply(rumours.records()));
     }
 
     public RegistryView view() {
@@ -93,7 +93,7 @@ public final class Registry {
         return this.updateRequests;
     }
 
-    public Retention retention() {
+    public TombstoneRetention retention() {
         return this.retention;
     }
 
@@ -105,8 +105,8 @@ public final class Registry {
         return this.synchronizer;
     }
 
-    public RegistryBroadcaster publisher() {
-        return this.publisher;
+    public RegistryBroadcaster broadcaster() {
+        return this.broadcaster;
     }
 
 }

@@ -26,36 +26,36 @@ public final class RegistryBroadcaster {
 
     private final SynchronizationCalls strategy;
 
-    private final Rumours rumours;
+    private final GossipQueue gossip;
 
     private boolean armed;
 
     RegistryBroadcaster(LocalMember member, RegistryView view, SynchronizationCalls strategy) {
         this.member = member;
         this.strategy = strategy;
-        this.rumours = new Rumours(strategy, view, member.self().value().hashCode());
+        this.gossip = new GossipQueue(strategy, view, member.self().value().hashCode());
     }
 
     /**
      * Return the messages to send immediately, and schedule any further gossip rounds.
      */
     public List<Effect> publish(List<ChildRecord> rows) {
-        List<Member> others = this.member.directory().others();
-        List<Member> recipients = this.rumours.recipients(others);
+        List<Member> others = this.member.membership().others();
+        List<Member> recipients = this.gossip.recipients(others);
         int rounds = this.strategy.rounds(others.size() + 1);
         if (rounds == 0) {
-            return rowsTo(recipients, rows);
+            return recordsTo(recipients, rows);
         }
-        keep(rows, rounds - 1);
-        List<Effect> sends = Rumours.to(recipients, rows);
+        scheduleGossip(rows, rounds - 1);
+        List<Effect> sends = GossipQueue.to(recipients, rows);
         sends.addAll(toHolders(others, recipients, rows));
         return sends;
     }
 
-    private static List<Effect> rowsTo(List<Member> recipients, List<ChildRecord> rows) {
+    private static List<Effect> recordsTo(List<Member> recipients, List<ChildRecord> rows) {
         List<Effect> sends = new ArrayList<>();
         for (List<ChildRecord> chunk : Outbox.chunks(rows)) {
-            Message message = new Message.Rows(chunk);
+            Message message = new Message.Records(chunk);
             recipients.forEach((member) -> sends.add(new Effect.Send(member.node(), message)));
         }
         return sends;
@@ -77,26 +77,26 @@ public final class RegistryBroadcaster {
         for (Member member : others) {
             List<ChildRecord> own = claimed.get(member.id());
             if (own != null && !told.contains(member.id())) {
-                sends.addAll(Rumours.to(List.of(member), own));
+                sends.addAll(GossipQueue.to(List.of(member), own));
             }
         }
         return sends;
     }
 
     /** Schedule gossip rounds for new records that were received from other members. */
-    public void passOn(List<ChildRecord> news) {
+    public void forward(List<ChildRecord> news) {
         if (!news.isEmpty()) {
-            keep(news, this.strategy.rounds(this.member.directory().members().size()));
+            scheduleGossip(news, this.strategy.rounds(this.member.membership().members().size()));
         }
     }
 
-    private void keep(List<ChildRecord> rows, int rounds) {
-        rows.forEach((row) -> this.rumours.add(row.key(), rounds));
+    private void scheduleGossip(List<ChildRecord> rows, int rounds) {
+        rows.forEach((row) -> this.gossip.add(row.key(), rounds));
         arm();
     }
 
     private void arm() {
-        if (!this.armed && !this.rumours.isEmpty()) {
+        if (!this.armed && !this.gossip.isEmpty()) {
             this.armed = true;
             this.member.later(this.strategy.interval(), this::round);
         }
@@ -105,7 +105,7 @@ public final class RegistryBroadcaster {
     private void round() {
         this.armed = false;
         arm();
-        this.rumours.round(this.member.directory().others()).forEach(this.member.outbox()::add);
+        this.gossip.round(this.member.membership().others()).forEach(this.member.outbox()::add);
     }
 
 }

@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
  * @param member the local member
  * @param view the local view
  * @param wanted tests whether an event type has a subscriber
- * @param notes logs the children that move to this member
+ * @param migrationLogger logs the children that move to this member
  * @param lastActive for each child without an active claim, the last record that had one
  */
 record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
-        MigrationLogger notes, Map<ChildKey, ChildRecord> lastActive) {
+        MigrationLogger migrationLogger, Map<ChildKey, ChildRecord> lastActive) {
 
     /**
      * Apply a record to the view if it is newer, and queue its child for reconciliation.
      * @return whether the record was newer
      */
-    boolean learn(ChildRecord row) {
-        ChildRecord old = this.view.row(row.key());
+    boolean apply(ChildRecord row) {
+        ChildRecord old = this.view.get(row.key());
         boolean newer = this.view.apply(row);
         if (newer) {
             this.member.work().soon(row.key());
-            tell(old, row);
+            publishEvents(old, row);
         }
         return newer;
     }
@@ -50,21 +50,21 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
             .map(RegistryCommand::key)
             .toList();
         if (!keys.isEmpty()) {
-            this.member.tell(new ProcessHubEvent.ClaimsChanging(keys));
+            this.member.publishEvent(new ProcessHubEvent.ClaimsChanging(keys));
         }
     }
 
-    private void tell(@Nullable ChildRecord old, ChildRecord row) {
+    private void publishEvents(@Nullable ChildRecord old, ChildRecord row) {
         if (!row.isRemoved()) {
             if (this.wanted.test(ProcessHubEvent.RegistryInserted.class)) {
-                this.member.tell(new ProcessHubEvent.RegistryInserted(row));
+                this.member.publishEvent(new ProcessHubEvent.RegistryInserted(row));
             }
         }
         else if (old != null && !old.isRemoved() && this.wanted.test(ProcessHubEvent.RegistryRemoved.class)) {
-            this.member.tell(new ProcessHubEvent.RegistryRemoved(row.key()));
+            this.member.publishEvent(new ProcessHubEvent.RegistryRemoved(row.key()));
         }
         if (old != null) {
-            tellMoves(origin(old, row), row);
+            publishMoves(origin(old, row), row);
         }
     }
 
@@ -88,21 +88,21 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
      * Publish the moves between two records. Takeovers are derived from the records,
      * because the map's response may be lost with the member that should have sent it.
      */
-    private void tellMoves(ChildRecord old, ChildRecord row) {
+    private void publishMoves(ChildRecord old, ChildRecord row) {
         boolean wanted = this.wanted.test(ProcessHubEvent.ChildMoved.class);
         boolean comes = isActiveHere(row) && !isActiveHere(old);
         if (!wanted && !comes) {
             return;
         }
-        for (ProcessHubEvent.ChildMoved move : new RowChange(old, row, this.member.directory()).moves()) {
+        for (ProcessHubEvent.ChildMoved move : new RecordChange(old, row, this.member.membership()).moves()) {
             if (comes && move.to().equals(this.member.self())) {
-                this.notes.add(move);
+                this.migrationLogger.add(move);
             }
             if (comes && move.reason() == ProcessHubEvent.MoveReason.TAKEOVER && move.to().equals(this.member.self())) {
-                this.member.tell(new ProcessHubEvent.ChildTakenOver(move.key(), move.epoch()));
+                this.member.publishEvent(new ProcessHubEvent.ChildTakenOver(move.key(), move.epoch()));
             }
             if (wanted) {
-                this.member.tell(move);
+                this.member.publishEvent(move);
             }
         }
     }

@@ -37,9 +37,9 @@ public final class RegistryView implements Hub.Registry {
 
     private final ConcurrentHashMap<ChildKey, ChildRecord> rows = new ConcurrentHashMap<>();
 
-    private final ConcurrentHashMap<String, Set<ChildKey>> tagged = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, Set<ChildKey>> byTag = new ConcurrentHashMap<>();
 
-    private final ConcurrentHashMap<Map.Entry<String, String>, Set<ChildKey>> described = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Map.Entry<String, String>, Set<ChildKey>> byMetadata = new ConcurrentHashMap<>();
 
     private final long[] digest = new long[BUCKETS];
 
@@ -49,7 +49,7 @@ public final class RegistryView implements Hub.Registry {
      * Return a child's record, which may be a tombstone, or {@code null} if there is
      * none.
      */
-    public @Nullable ChildRecord row(ChildKey key) {
+    public @Nullable ChildRecord get(ChildKey key) {
         return this.rows.get(key);
     }
 
@@ -76,7 +76,7 @@ public final class RegistryView implements Hub.Registry {
     }
 
     /** Evict a tombstone. */
-    void forget(ChildKey key) {
+    void evict(ChildKey key) {
         this.rows.remove(key);
     }
 
@@ -100,7 +100,7 @@ public final class RegistryView implements Hub.Registry {
     }
 
     /** Return the records of the given buckets, in no particular order. */
-    List<ChildRecord> rows(BitSet buckets) {
+    List<ChildRecord> recordsIn(BitSet buckets) {
         List<ChildRecord> rows = new ArrayList<>();
         if (!buckets.isEmpty()) {
             this.rows.forEach((key, row) -> {
@@ -118,9 +118,9 @@ public final class RegistryView implements Hub.Registry {
         ChildRecord after = row.isRemoved() ? null : row;
         this.digest[bucket(row.key())] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
-        reindex(this.tagged, row.key(), (before == null) ? Set.of() : before.spec().tags(),
+        reindex(this.byTag, row.key(), (before == null) ? Set.of() : before.spec().tags(),
                 (after == null) ? Set.of() : after.spec().tags());
-        reindex(this.described, row.key(), metadata(before), metadata(after));
+        reindex(this.byMetadata, row.key(), metadata(before), metadata(after));
     }
 
     private static Set<Map.Entry<String, String>> metadata(@Nullable ChildRecord row) {
@@ -183,18 +183,18 @@ public final class RegistryView implements Hub.Registry {
 
     @Override
     public List<ChildRecord> withTag(String tag) {
-        return indexed(this.tagged.getOrDefault(tag, Set.of()), (spec) -> spec.tags().contains(tag));
+        return indexed(this.byTag.getOrDefault(tag, Set.of()), (spec) -> spec.tags().contains(tag));
     }
 
     @Override
     public List<ChildRecord> withMetadata(String name, String value) {
-        return indexed(this.described.getOrDefault(Map.entry(name, value), Set.of()),
+        return indexed(this.byMetadata.getOrDefault(Map.entry(name, value), Set.of()),
                 (spec) -> value.equals(spec.metadata().get(name)));
     }
 
     private List<ChildRecord> indexed(Collection<ChildKey> keys, Predicate<ChildSpec> condition) {
         return sorted(
-                keys.stream().map(this::row).flatMap(Stream::ofNullable).filter((row) -> condition.test(row.spec())),
+                keys.stream().map(this::get).flatMap(Stream::ofNullable).filter((row) -> condition.test(row.spec())),
                 Integer.MAX_VALUE);
     }
 

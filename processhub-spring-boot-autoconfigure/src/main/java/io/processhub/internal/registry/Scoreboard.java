@@ -23,7 +23,7 @@ public final class Scoreboard {
      */
     private volatile Map<MemberId, Double> loads = Map.of();
 
-    private Set<MemberId> told = Set.of();
+    private Set<MemberId> notifiedMembers = Set.of();
 
     public Scoreboard(LocalMember member) {
         this.member = member;
@@ -39,35 +39,35 @@ public final class Scoreboard {
 
     /** Broadcast this member's load. */
     public void publish(double load) {
-        note(this.member.self(), load);
+        recordLoad(this.member.self(), load);
         Message message = new Message.Load(this.member.self(), load);
-        this.member.directory().others().forEach((member) -> this.member.send(member.node(), message));
-        this.member.tell(new ProcessHubEvent.ScoreboardUpdated(this.loads));
+        this.member.membership().others().forEach((member) -> this.member.send(member.node(), message));
+        this.member.publishEvent(new ProcessHubEvent.ScoreboardUpdated(this.loads));
     }
 
     /** Send this member's load to the members that have joined since the last call. */
     public void membersChanged() {
         Double load = this.loads.get(this.member.self());
-        List<Member> others = this.member.directory().others();
+        List<Member> others = this.member.membership().others();
         if (load != null) {
             Message message = new Message.Load(this.member.self(), load);
             others.stream()
-                .filter((member) -> !this.told.contains(member.id()))
+                .filter((member) -> !this.notifiedMembers.contains(member.id()))
                 .forEach((member) -> this.member.send(member.node(), message));
         }
-        this.told = others.stream().map(Member::id).collect(Collectors.toSet());
+        this.notifiedMembers = others.stream().map(Member::id).collect(Collectors.toSet());
     }
 
     public void receive(Message.Load load) {
-        if (this.member.directory().isHere(load.member())) {
-            note(load.member(), load.load());
+        if (this.member.membership().isPresent(load.member())) {
+            recordLoad(load.member(), load.load());
         }
     }
 
     /** Record a member's load, and evict the entries of members that have left. */
-    private void note(MemberId member, double load) {
+    private void recordLoad(MemberId member, double load) {
         Map<MemberId, Double> loads = new TreeMap<>(this.loads);
-        loads.keySet().removeIf((other) -> !this.member.directory().isHere(other));
+        loads.keySet().removeIf((other) -> !this.member.membership().isPresent(other));
         loads.put(member, load);
         this.loads = Collections.unmodifiableMap(loads);
     }

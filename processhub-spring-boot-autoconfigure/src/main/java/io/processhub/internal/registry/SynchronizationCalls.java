@@ -19,13 +19,13 @@ public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGua
 
     /** Return the members that receive changes, or all members if the strategy fails. */
     public List<Member> recipients(List<Member> others, long seed) {
-        List<Member> recipients = this.guard.ask(() -> List.copyOf(this.strategy.recipients(others, seed)));
+        List<Member> recipients = this.guard.invoke(() -> List.copyOf(this.strategy.recipients(others, seed)));
         return (recipients == null) ? others : recipients;
     }
 
     /** Return the number of gossip rounds for a change, or 0 if the strategy fails. */
     int rounds(int members) {
-        Integer rounds = this.guard.ask(() -> this.strategy.rounds(members));
+        Integer rounds = this.guard.invoke(() -> this.strategy.rounds(members));
         return (rounds == null) ? 0 : Math.max(0, rounds);
     }
 
@@ -48,8 +48,8 @@ public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGua
      * Return whether joining members receive a full copy of the registry, or {@code true}
      * if the strategy fails.
      */
-    boolean fillsNewcomers() {
-        Boolean fills = this.guard.ask(this.strategy::fillsNewcomers);
+    boolean sendsInitialCopy() {
+        Boolean fills = this.guard.invoke(this.strategy::fillsNewcomers);
         return fills == null || fills;
     }
 

@@ -36,7 +36,7 @@ public final class Synchronizer {
 
     private final MapCalls calls;
 
-    private final Retention retention;
+    private final TombstoneRetention retention;
 
     private final SynchronizationCalls strategy;
 
@@ -44,7 +44,7 @@ public final class Synchronizer {
 
     private final Duration retryDelay;
 
-    private final Map<String, Comparison> comparisons = new HashMap<>();
+    private final Map<String, DigestComparison> comparisons = new HashMap<>();
 
     /** The number of membership changes so far. */
     private long changes;
@@ -54,7 +54,7 @@ public final class Synchronizer {
 
     private volatile boolean scanned;
 
-    Synchronizer(LocalMember member, RegistryUpdates updates, MapCalls calls, Retention retention,
+    Synchronizer(LocalMember member, RegistryUpdates updates, MapCalls calls, TombstoneRetention retention,
             SynchronizationCalls strategy, QuorumProtocol quorum, Duration retryDelay) {
         this.member = member;
         this.view = updates.view();
@@ -76,9 +76,9 @@ public final class Synchronizer {
 
     private void periodically(Runnable lookAtChildren) {
         begin(lookAtChildren);
-        this.retention.look();
+        this.retention.reevaluate();
         compare();
-        forgetTombstones();
+        evictTombstones();
         lookAtChildren.run();
     }
 
@@ -87,9 +87,9 @@ public final class Synchronizer {
      * cluster has had time to repair the map.
      */
     public void membersChanged() {
-        this.retention.look();
-        this.comparisons.keySet().retainAll(this.member.directory().otherNodes());
-        if (this.member.directory().isAcquainted()) {
+        this.retention.reevaluate();
+        this.comparisons.keySet().retainAll(this.member.membership().otherNodes());
+        if (this.member.membership().knowsAllNodes()) {
             compare();
         }
         long change = ++this.changes;
@@ -105,20 +105,20 @@ public final class Synchronizer {
         for (String node : partners()) {
             this.member.send(node, digest);
         }
-        this.member.outbox().add(new Effect.ScanMap(this.retention.expiredBefore(), leftToThis()));
+        this.member.outbox().add(new Effect.ScanMap(this.retention.expiredBefore(), nodesWithoutMember()));
     }
 
     /**
      * Return the nodes whose part of the map this member also scans. The oldest member
      * covers the nodes that do not run the hub.
      */
-    private Set<String> leftToThis() {
-        boolean eldest = this.member.isEldest();
-        return eldest ? this.member.directory().memberless(this.member.now()) : Set.of();
+    private Set<String> nodesWithoutMember() {
+        boolean eldest = this.member.isOldest();
+        return eldest ? this.member.membership().memberless(this.member.now()) : Set.of();
     }
 
     private Message digest(boolean answer) {
-        return new Message.Digest(this.member.directory().self().node(), this.view.digest(), answer);
+        return new Message.Digest(this.member.membership().self().node(), this.view.digest(), answer);
     }
 
     /**
@@ -126,7 +126,7 @@ public final class Synchronizer {
      * after this one. Every update then reaches every member within a few rounds.
      */
     private Set<String> partners() {
-        List<Member> members = this.member.directory().members();
+        List<Member> members = this.member.membership().members();
         Set<String> nodes = new LinkedHashSet<>();
         int self = 0;
         while (self < members.size() - 1 && !members.get(self).id().equals(this.member.self())) {
@@ -134,7 +134,7 @@ public final class Synchronizer {
         }
         nodes.add(members.getFirst().node());
         nodes.add(members.get((self + 1) % members.size()).node());
-        nodes.remove(this.member.directory().self().node());
+        nodes.remove(this.member.membership().self().node());
         return nodes;
     }
 
@@ -144,12 +144,12 @@ public final class Synchronizer {
             return;
         }
         BitSet different = this.comparisons
-            .computeIfAbsent(digest.replyTo(), (node) -> new Comparison(this.retryDelay.dividedBy(2)))
+            .computeIfAbsent(digest.replyTo(), (node) -> new DigestComparison(this.retryDelay.dividedBy(2)))
             .different(digest.buckets(), ours, this.member.now());
-        for (List<ChildRecord> chunk : Outbox.chunks(this.view.rows(different))) {
-            this.member.send(digest.replyTo(), new Message.Rows(chunk));
+        for (List<ChildRecord> chunk : Outbox.chunks(this.view.recordsIn(different))) {
+            this.member.send(digest.replyTo(), new Message.Records(chunk));
         }
-        if (!digest.answer() && !digest.buckets().equals(ours)) {
+        if (!digest.reply() && !digest.buckets().equals(ours)) {
             this.member.send(digest.replyTo(), digest(true));
         }
     }
@@ -158,11 +158,11 @@ public final class Synchronizer {
      * Apply records from other members and return those that were new. An expired
      * tombstone is ignored unless the view has a record of its child.
      */
-    public List<ChildRecord> learn(List<ChildRecord> rows) {
+    public List<ChildRecord> apply(List<ChildRecord> rows) {
         Instant expired = this.retention.expiredBefore();
         return rows.stream()
-            .filter((row) -> !isExpired(row, expired) || this.view.row(row.key()) != null)
-            .filter(this.updates::learn)
+            .filter((row) -> !isExpired(row, expired) || this.view.get(row.key()) != null)
+            .filter(this.updates::apply)
             .toList();
     }
 
@@ -173,17 +173,17 @@ public final class Synchronizer {
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void scanned(CoordinatorInput.Scanned scan) {
         for (ChildRecord row : scan.newer()) {
-            if (this.updates.learn(row)) {
+            if (this.updates.apply(row)) {
                 this.repairs++;
                 this.member.outbox().publish(row);
             }
         }
         this.scanned = true;
-        if (this.quorum.quorums().isMissing()) {
+        if (this.quorum.status().isMissing()) {
             return;
         }
         for (ChildKey key : scan.behind()) {
-            ChildRecord row = this.view.row(key);
+            ChildRecord row = this.view.get(key);
             if (row != null) {
                 this.calls.restore(row);
             }
@@ -215,7 +215,7 @@ public final class Synchronizer {
         return row.isSettled() && row.removedAt() < before.toEpochMilli();
     }
 
-    private void forgetTombstones() {
+    private void evictTombstones() {
         Instant before = this.retention.expiredBefore();
         List<ChildKey> expired = new ArrayList<>();
         this.view.forEach((row) -> {
@@ -223,8 +223,8 @@ public final class Synchronizer {
                 expired.add(row.key());
             }
         });
-        expired.forEach(this.view::forget);
-        this.quorum.table().forget(before, (key) -> this.view.row(key) != null);
+        expired.forEach(this.view::evict);
+        this.quorum.table().purge(before, (key) -> this.view.get(key) != null);
     }
 
 }

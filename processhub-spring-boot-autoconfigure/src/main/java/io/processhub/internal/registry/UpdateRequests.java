@@ -89,7 +89,7 @@ public final class UpdateRequests {
     public void begin(CoordinatorInput.Update call) {
         Pending begun = new Pending(call);
         if (this.quorum.isMissing()) {
-            call.specs().forEach((spec) -> begun.end(spec.key(), this.quorum.refusal(spec.key())));
+            call.specs().forEach((spec) -> begun.end(spec.key(), this.quorum.noQuorumError(spec.key())));
         }
         if (begun.open == 0) {
             complete(begun);
@@ -107,10 +107,10 @@ public final class UpdateRequests {
      * Advance the changes of a child.
      * @return whether a registry command was issued
      */
-    public boolean settle(ChildKey key) {
+    public boolean reconcile(ChildKey key) {
         Change next = next(key);
         if (next != null) {
-            ChildRecord row = this.view.row(key);
+            ChildRecord row = this.view.get(key);
             long revision = Math.max(this.member.now().toEpochMilli(), (row == null) ? 0 : row.revision() + 1);
             this.calls.add(new RegistryCommand.ChangeSpec(next.spec(), revision));
         }
@@ -123,7 +123,7 @@ public final class UpdateRequests {
     }
 
     /** Complete the waiting change if the executed command was that change. */
-    public void answered(RegistryCommand command, @Nullable ChildRecord row) {
+    public void onResponse(RegistryCommand command, @Nullable ChildRecord row) {
         Change next = next(command.key());
         if (!(command instanceof RegistryCommand.ChangeSpec change) || next == null
                 || !next.spec().equals(change.spec())) {
@@ -131,7 +131,7 @@ public final class UpdateRequests {
         }
         ChildError error = error(change.spec(), row);
         if (error != null || row != null && row.spec().equals(change.spec())) {
-            ChildRecord known = this.view.row(command.key());
+            ChildRecord known = this.view.get(command.key());
             boolean lost = row == null && known != null && !known.isRemoved();
             if (!lost) {
                 end(next, error);
@@ -150,7 +150,7 @@ public final class UpdateRequests {
     }
 
     /** Fail the change that the durable store has rejected. The child is unchanged. */
-    public void refused(ChildKey key, String reason) {
+    public void onRejected(ChildKey key, String reason) {
         Change next = next(key);
         if (next != null) {
             end(next, new ChildError.NotStored(key, reason));

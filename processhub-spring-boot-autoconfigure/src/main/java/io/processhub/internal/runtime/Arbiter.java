@@ -24,7 +24,7 @@ public interface Arbiter {
      * failed may still take effect later.
      * @return the record after the operation, or {@code null} if there is none
      */
-    CompletionStage<@Nullable ArbiterRecord> ask(Effect.AskArbiter question);
+    CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question);
 
     /** Release any resources. The arbiter can still be used afterwards. */
     default void release() {

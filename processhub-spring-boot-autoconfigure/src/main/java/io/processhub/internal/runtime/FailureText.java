@@ -6,12 +6,12 @@ import org.springframework.util.StringUtils;
 public final class FailureText {
 
     /** Limits the depth, because a chain of causes can be cyclic. */
-    private static final int MOST_CAUSES = 50;
+    private static final int MAX_CAUSES = 50;
 
     /**
      * Limits the length: the text is sent to other members and may embed a lot of data.
      */
-    private static final int LONGEST = 10_000;
+    private static final int MAX_LENGTH = 10_000;
 
     private FailureText() {
     }
@@ -19,7 +19,7 @@ public final class FailureText {
     /** Return the truncated {@code toString()} value, or the class name if that fails. */
     public static String of(Throwable failure) {
         try {
-            return StringUtils.truncate(failure.toString(), LONGEST);
+            return StringUtils.truncate(failure.toString(), MAX_LENGTH);
         }
         catch (RuntimeException | Error unprintable) {
             return failure.getClass().getName();
@@ -30,7 +30,7 @@ public final class FailureText {
     public static String withCauses(Throwable failure) {
         StringBuilder text = new StringBuilder(of(failure));
         Throwable cause = failure.getCause();
-        for (int depth = 0; cause != null && depth < MOST_CAUSES; depth++) {
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
             String said = of(cause);
             if (text.indexOf(said) < 0) {
                 text.append(", caused by ").append(said);
@@ -43,7 +43,7 @@ public final class FailureText {
     /** Describe the root cause, followed by the class of the outermost exception. */
     public static String withRoot(Throwable failure) {
         Throwable root = failure;
-        for (int depth = 0; root.getCause() != null && depth < MOST_CAUSES; depth++) {
+        for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
             root = root.getCause();
         }
         return (root == failure) ? of(failure) : of(root) + " (in " + failure.getClass().getName() + ")";

@@ -16,11 +16,11 @@ public final class LogRateLimiter {
 
     private static final long PAUSE = Duration.ofSeconds(10).toNanos();
 
-    private static final int MOST_PLACES = 1000;
+    private static final int MAX_LOCATIONS = 1000;
 
-    private final Map<Integer, Told> told = new HashMap<>();
+    private final Map<Integer, LastLogged> lastLogged = new HashMap<>();
 
-    private record Told(long at, int silent) {
+    private record LastLogged(long at, int suppressed) {
     }
 
     /**
@@ -32,16 +32,17 @@ public final class LogRateLimiter {
      */
     public synchronized @Nullable String next(Object what, Throwable failure, long now) {
         int place = Objects.hash(what, Arrays.hashCode(failure.getStackTrace()));
-        Told last = this.told.get(place);
+        LastLogged last = this.lastLogged.get(place);
         if (last != null && now - last.at() < PAUSE) {
-            this.told.put(place, new Told(last.at(), last.silent() + 1));
+            this.lastLogged.put(place, new LastLogged(last.at(), last.suppressed() + 1));
             return null;
         }
-        if (this.told.size() >= MOST_PLACES) {
-            this.told.clear();
+        if (this.lastLogged.size() >= MAX_LOCATIONS) {
+            this.lastLogged.clear();
         }
-        this.told.put(place, new Told(now, 0));
-        return (last == null || last.silent() == 0) ? "" : " (" + last.silent() + " similar failures suppressed)";
+        this.lastLogged.put(place, new LastLogged(now, 0));
+        return (last == null || last.suppressed() == 0) ? ""
+                : " (" + last.suppressed() + " similar failures suppressed)";
     }
 
 }

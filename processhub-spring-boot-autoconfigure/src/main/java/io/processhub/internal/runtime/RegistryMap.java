@@ -20,9 +20,9 @@ public interface RegistryMap {
     /**
      * Apply commands with distinct keys, each atomically on the node that stores its
      * record. Never blocks. The returned stage fails after a timeout, but commands that
-     * failed in this way may still be applied later. It fails with a {@link
-     * RefusedRowsException} if the durable store rejected some commands, which are then
-     * not applied.
+     * failed in this way may still be applied later. It fails with a
+     * {@link RejectedCommandsException} if the durable store rejected some commands,
+     * which are then not applied.
      * @return the resulting records in the order of the commands, with {@code null} where
      * no record exists
      */

@@ -21,7 +21,7 @@ public final class StartupWait implements AutoCloseable {
      * The thread may swallow an interrupt and block again, so it is interrupted
      * repeatedly.
      */
-    private static final int MOST_INTERRUPTS = 100;
+    private static final int MAX_INTERRUPTS = 100;
 
     private static final long MILLIS_BETWEEN_INTERRUPTS = 100;
 
@@ -74,7 +74,7 @@ public final class StartupWait implements AutoCloseable {
     private void interrupt() {
         this.interrupted = true;
         try {
-            for (int i = 0; i < MOST_INTERRUPTS && this.over.getCount() > 0; i++) {
+            for (int i = 0; i < MAX_INTERRUPTS && this.over.getCount() > 0; i++) {
                 this.waiting.interrupt();
                 this.over.await(MILLIS_BETWEEN_INTERRUPTS, TimeUnit.MILLISECONDS);
             }

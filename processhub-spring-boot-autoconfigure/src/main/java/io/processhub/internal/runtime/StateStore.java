@@ -31,7 +31,7 @@ public interface StateStore {
     CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes);
 
     /** Delete the state of a stopped child, unless a later epoch has opened it. */
-    CompletionStage<?> forget(ChildKey key, long epoch);
+    CompletionStage<?> delete(ChildKey key, long epoch);
 
     /** The epoch and version of an entry. */
     record Stamp(long epoch, long version) {

@@ -14,7 +14,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.event.HubListener;
-import io.processhub.internal.source.FirstStart.Starter;
+import io.processhub.internal.source.ConfiguredChildrenStarter.Starter;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ public final class ChildSources implements HubListener {
 
     private final HubListener events;
 
-    private @Nullable FirstStart firstStart;
+    private @Nullable ConfiguredChildrenStarter firstStart;
 
     private volatile List<SourceLoop> loops = List.of();
 
@@ -71,14 +71,14 @@ public final class ChildSources implements HubListener {
         if (this.firstStart != null) {
             return;
         }
-        this.firstStart = new FirstStart(hub, starter, this.configured, store);
+        this.firstStart = new ConfiguredChildrenStarter(hub, starter, this.configured, store);
         this.firstStart.begin();
         PollerElection mandates = new PollerElection(hub);
         List<SourceLoop> begun = new ArrayList<>();
         if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
             begun.add(new SourceLoop(CONFIGURATION, this.configured::stream,
                     mandates.ofConfiguration(this.settings.stopUnlisted()), hub, operations, this.types,
-                    this.settings.believingAll(), this.events));
+                    this.settings.withoutRemovalLimit(), this.events));
         }
         this.sources.get()
             .forEach((name, source) -> begun.add(new SourceLoop(name, source, mandates.ofApplication(name), hub,

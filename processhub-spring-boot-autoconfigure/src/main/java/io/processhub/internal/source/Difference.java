@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param missing the children to start
  * @param changed the children whose spec has changed
  * @param retyped the children whose type has changed, which must be stopped first
- * @param gone the children that the source no longer returns
+ * @param removed the children that the source no longer returns
  * @param foreign errors for children that belong to another source
  */
-record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKey> retyped, List<ChildKey> gone,
+record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKey> retyped, List<ChildKey> removed,
         List<ChildError> foreign) {
 
     /**
@@ -44,7 +44,7 @@ record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKe
         before.forEach((key, row) -> {
             boolean same = registry.apply(key).filter((now) -> now.startId() == row.startId()).isPresent();
             if (same && !answer.named().contains(key)) {
-                difference.gone.add(key);
+                difference.removed.add(key);
             }
         });
         return difference;

@@ -43,7 +43,7 @@ final class PollerElection {
 
     /**
      * The configuration is polled by the oldest member of the newest application version.
-     * Missing children are left to {@link FirstStart}.
+     * Missing children are left to {@link ConfiguredChildrenStarter}.
      * @param stopUnlisted whether to stop children that no member lists any more
      */
     PollPermission ofConfiguration(boolean stopUnlisted) {

@@ -61,7 +61,7 @@ final class SourceLoop {
 
     private final ChildSource source;
 
-    private final PollPermission mandate;
+    private final PollPermission permission;
 
     private final Hub hub;
 
@@ -74,7 +74,7 @@ final class SourceLoop {
     private final Consumer<ProcessHubEvent> events;
 
     /** Holds a permit for each request to poll early. */
-    private final Semaphore wishes = new Semaphore(1);
+    private final Semaphore wakeUps = new Semaphore(1);
 
     private final Thread thread;
 
@@ -98,11 +98,11 @@ final class SourceLoop {
 
     private List<String> failures = List.of();
 
-    SourceLoop(String name, ChildSource source, PollPermission mandate, Hub hub, ProcessHubOperations operations,
+    SourceLoop(String name, ChildSource source, PollPermission permission, Hub hub, ProcessHubOperations operations,
             ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events) {
         this.name = name;
         this.source = source;
-        this.mandate = mandate;
+        this.permission = permission;
         this.hub = hub;
         this.operations = operations;
         this.types = types;
@@ -128,7 +128,7 @@ final class SourceLoop {
 
     /** Request an early poll, without waiting for it. */
     void wake() {
-        this.wishes.release();
+        this.wakeUps.release();
     }
 
     void end() {
@@ -155,12 +155,12 @@ final class SourceLoop {
     private void run() {
         try {
             while (true) {
-                boolean _ = this.wishes.tryAcquire(this.missing.nanosUntilNextPoll(System.nanoTime()),
+                boolean _ = this.wakeUps.tryAcquire(this.missing.nanosUntilNextPoll(System.nanoTime()),
                         TimeUnit.NANOSECONDS);
-                this.wishes.drainPermits();
+                this.wakeUps.drainPermits();
                 Map<Long, ChildSources.PollListener> waiting = Map.copyOf(this.requests);
                 if (isDue()) {
-                    respond(waiting, survive());
+                    respond(waiting, pollSafely());
                 }
                 else {
                     // The senders repeat their requests to the member that polls.
@@ -186,12 +186,12 @@ final class SourceLoop {
     }
 
     private boolean isDue() {
-        return this.hub.isAlive() && this.hub.quorum().held() && this.mandate.isHeld();
+        return this.hub.isAlive() && this.hub.quorum().held() && this.permission.isHeld();
     }
 
-    private Outcome survive() throws InterruptedException {
+    private Outcome pollSafely() throws InterruptedException {
         try {
-            return ask();
+            return pollOnce();
         }
         catch (ProcessHubException ex) {
             log.debug("Failed to apply the result of source {}; will retry", this.name, ex);
@@ -205,7 +205,7 @@ final class SourceLoop {
         }
     }
 
-    private Outcome ask() throws InterruptedException {
+    private Outcome pollOnce() throws InterruptedException {
         Map<ChildKey, ChildRecord> before = new HashMap<>();
         this.hub.registry().withMetadata(ChildSource.METADATA, this.name).forEach((row) -> before.put(row.key(), row));
         long begun = System.nanoTime();
@@ -220,11 +220,11 @@ final class SourceLoop {
             if (!isDue()) {
                 return Outcome.UNFINISHED;
             }
-            doubt(before.size(), before.size(), "the poll failed: " + ex, ex);
+            reportProblem(before.size(), before.size(), "the poll failed: " + ex, ex);
             return new Outcome(true, ex.toString());
         }
         Duration taken = Duration.ofNanos(System.nanoTime() - begun);
-        return isDue() ? follow(before, answer, taken) : Outcome.UNFINISHED;
+        return isDue() ? apply(before, answer, taken) : Outcome.UNFINISHED;
     }
 
     /** Read the source, and log its stack if it does not return in time. */
@@ -264,15 +264,16 @@ final class SourceLoop {
         return Duration.ofSeconds(Math.clamp(this.settings.interval().toSeconds(), 1, 30));
     }
 
-    private Outcome follow(Map<ChildKey, ChildRecord> before, SourceSnapshot answer, Duration taken)
+    private Outcome apply(Map<ChildKey, ChildRecord> before, SourceSnapshot answer, Duration taken)
             throws InterruptedException {
-        answer.follow(this.hub.registry()::find, this.types);
-        Difference difference = Difference.between(this.name, before, answer, this.hub.registry()::find, this.mandate);
+        answer.adoptEquivalentArgs(this.hub.registry()::find, this.types);
+        Difference difference = Difference.between(this.name, before, answer, this.hub.registry()::find,
+                this.permission);
         List<ChildError> errors = new ArrayList<>(answer.errors());
         errors.addAll(difference.foreign());
         this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
         this.retyped.addAll(difference.retyped());
-        List<ChildKey> gone = stoppable(difference.gone(), before.size(), taken);
+        List<ChildKey> gone = stoppable(difference.removed(), before.size(), taken);
         int stopped = stop(gone, errors) + stop(difference.retyped(), errors);
         int changed = inBatches(difference.changed(), this.operations::updateAll, (result) -> {
             errors.addAll(result.errors());
@@ -280,7 +281,7 @@ final class SourceLoop {
         });
         List<ChildSpec> missing = difference.missing()
             .stream()
-            .filter((spec) -> this.mandate.starts() || this.retyped.contains(spec.key()))
+            .filter((spec) -> this.permission.starts() || this.retyped.contains(spec.key()))
             .toList();
         StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
         int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
@@ -326,7 +327,7 @@ final class SourceLoop {
 
     /** Return the missing children that may be stopped now, and report the others. */
     private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
-        List<ChildKey> candidates = this.mandate.stops() ? gone : List.of();
+        List<ChildKey> candidates = this.permission.stops() ? gone : List.of();
         boolean late = taken.compareTo(this.settings.interval()) > 0;
         List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, System.nanoTime());
         if (stoppable.size() == candidates.size()) {
@@ -341,7 +342,7 @@ final class SourceLoop {
             String next = (this.settings.maxStoppedShare() == 0) ? "; stop them manually to confirm"
                     : "; a child is stopped when it is missing from " + MissingChildren.CONFIRMATIONS
                             + " polls in a row";
-            doubt(all, candidates.size() - stoppable.size(), reason + next, null);
+            reportProblem(all, candidates.size() - stoppable.size(), reason + next, null);
         }
         return stoppable;
     }
@@ -352,7 +353,7 @@ final class SourceLoop {
     }
 
     /** Report a failed poll or withheld stops, when the problem begins or changes. */
-    private void doubt(int all, int missing, String reason, @Nullable Throwable failure) {
+    private void reportProblem(int all, int missing, String reason, @Nullable Throwable failure) {
         this.problem = (failure != null) ? "It failed: " + failure
                 : missing + " children are not stopped yet: " + reason;
         String said = missing + ": " + ((failure != null) ? failure.getClass() : reason.replaceAll("\\d+", ""));

@@ -27,7 +27,7 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
     /**
      * Return settings that allow removals of any size, for a source that is never wrong.
      */
-    SourceSettings believingAll() {
+    SourceSettings withoutRemovalLimit() {
         return new SourceSettings(this.interval, 1, this.stopUnlisted);
     }
 

@@ -43,7 +43,7 @@ record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<
      * Adopt the registry's encoding of arguments that are equivalent, so that a child is
      * not restarted only because another member serialized them differently.
      */
-    void follow(Function<ChildKey, Optional<ChildRecord>> registry, ChildTypes types) {
+    void adoptEquivalentArgs(Function<ChildKey, Optional<ChildRecord>> registry, ChildTypes types) {
         this.specs.replaceAll((key, spec) -> registry.apply(key)
             .map((row) -> row.spec().args())
             .filter((known) -> known instanceof Json written && types.isSame(spec, written))

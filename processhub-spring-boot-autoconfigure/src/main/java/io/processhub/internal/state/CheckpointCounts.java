@@ -2,6 +2,7 @@ package io.processhub.internal.state;
 
 /**
  * The checkpoint statistics of this member since its hub was created.
+ *
  * @param taken the checkpoints that children submitted
  * @param written the checkpoints that were stored and backed up; can be fewer than {@code
  * taken}, because only the latest of several pending checkpoints is written

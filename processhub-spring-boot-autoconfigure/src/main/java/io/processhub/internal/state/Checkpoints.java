@@ -25,18 +25,18 @@ public final class Checkpoints {
     private static final Logger log = EscapingLogger.of(Checkpoints.class);
 
     /** The maximum number of background writes in flight. */
-    static final int MOST_AT_ONCE = 256;
+    static final int MAX_CONCURRENT_WRITES = 256;
 
     /** How long an unwritten checkpoint is retained for the next incarnation. */
-    private static final Duration MEMORY = Duration.ofMinutes(10);
+    private static final Duration RETENTION = Duration.ofMinutes(10);
 
-    private final StateKeeping keeping;
+    private final StateSettings settings;
 
-    private final StateBytes bytes;
+    private final StateCodec bytes;
 
-    private final Semaphore permits = new Semaphore(MOST_AT_ONCE, true);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
 
-    private final Map<ChildKey, CheckpointLane> left = new ConcurrentHashMap<>();
+    private final Map<ChildKey, CheckpointWriter> retained = new ConcurrentHashMap<>();
 
     private final LongAdder taken = new LongAdder();
 
@@ -46,42 +46,42 @@ public final class Checkpoints {
 
     private final LongAdder failed = new LongAdder();
 
-    public Checkpoints(StateKeeping keeping) {
-        this.keeping = keeping;
-        this.bytes = new StateBytes(keeping.serializer(), keeping.maxStateSize());
+    public Checkpoints(StateSettings settings) {
+        this.settings = settings;
+        this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
     }
 
     public StateStore store() {
-        return this.keeping.store();
+        return this.settings.store();
     }
 
-    public StateBytes bytes() {
+    public StateCodec bytes() {
         return this.bytes;
     }
 
     public HandoverSettings handover() {
-        return this.keeping.handover();
+        return this.settings.handover();
     }
 
     /**
      * Return the writer for a claim, including any checkpoint that an earlier incarnation
      * left unwritten.
      */
-    public CheckpointLane lane(StateClaim claim) {
-        CheckpointLane earlier = this.left.remove(claim.key());
-        return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointLane(claim, this);
+    public CheckpointWriter lane(StateClaim claim) {
+        CheckpointWriter earlier = this.retained.remove(claim.key());
+        return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointWriter(claim, this);
     }
 
     /**
      * Retain a writer with an unwritten checkpoint for the next incarnation under the
      * same claim.
      */
-    public void leave(CheckpointLane lane) {
+    public void retain(CheckpointWriter lane) {
         long now = System.nanoTime();
-        this.left.values().removeIf((other) -> now - other.leftAt() > MEMORY.toNanos());
+        this.retained.values().removeIf((other) -> now - other.leftAt() > RETENTION.toNanos());
         if (!lane.isClean()) {
             lane.left(now);
-            this.left.put(lane.claim().key(), lane);
+            this.retained.put(lane.claim().key(), lane);
         }
     }
 

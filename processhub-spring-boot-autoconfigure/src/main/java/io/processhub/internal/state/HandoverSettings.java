@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * Settings for handing over a child's state when the child moves.
+ *
  * @param dataWait the timeout for exporting and storing the state, which also applies to
  * {@code readyToMove} and to writing the last checkpoint when a child ends; must be
  * positive

@@ -5,26 +5,27 @@ import java.util.Arrays;
 
 import io.processhub.Handover;
 import io.processhub.internal.json.DeclaredTypes;
-import io.processhub.internal.json.PerType;
+import io.processhub.internal.json.PerTypeCache;
 
 import org.springframework.core.ResolvableType;
 
 /**
  * Describes how a bean class implements {@link Handover}.
+ *
  * @param state the type of the state
- * @param consents whether the class overrides {@link Handover#readyToMove()}
+ * @param checksReadiness whether the class overrides {@link Handover#readyToMove()}
  * @param merges whether the class overrides {@link Handover#merge}
  */
-public record HandoverType(Type state, boolean consents, boolean merges) {
+public record HandoverType(Type state, boolean checksReadiness, boolean merges) {
 
-    private static final PerType<HandoverType> KNOWN = new PerType<>(HandoverType::look);
+    private static final PerTypeCache<HandoverType> CACHE = new PerTypeCache<>(HandoverType::introspect);
 
     /** Return the cached description of the given bean type. */
     public static HandoverType of(ResolvableType type) {
-        return KNOWN.get(type);
+        return CACHE.get(type);
     }
 
-    private static HandoverType look(ResolvableType type) {
+    private static HandoverType introspect(ResolvableType type) {
         return new HandoverType(DeclaredTypes.of(type.as(Handover.class).getGeneric(0)),
                 declares(type.toClass(), "readyToMove", 0), declares(type.toClass(), "merge", 2));
     }

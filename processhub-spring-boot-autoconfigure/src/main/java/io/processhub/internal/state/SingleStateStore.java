@@ -45,7 +45,7 @@ public final class SingleStateStore implements StateStore {
     }
 
     @Override
-    public CompletionStage<?> forget(ChildKey key, long epoch) {
+    public CompletionStage<?> delete(ChildKey key, long epoch) {
         return CompletableFuture.completedFuture(false);
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * One child's access to the write permits that all children on a member share. A write
  * that another thread is waiting for proceeds without a permit, because such writes are
  * rare and also delay calls to the child. Only the writing thread acquires and releases a
- * permit; any thread may call {@link #hurry()}.
+ * permit; any thread may call {@link #beginUrgent()}.
  */
 final class WritePermit {
 
@@ -52,8 +52,8 @@ final class WritePermit {
     }
 
     /**
-     * Leave the queue and clear any interrupt from {@link #hurry()}, which was meant only
-     * to end the wait for a permit.
+     * Leave the queue and clear any interrupt from {@link #beginUrgent()}, which was
+     * meant only to end the wait for a permit.
      */
     private synchronized boolean dequeued(boolean permitted) {
         this.queued = null;
@@ -65,15 +65,15 @@ final class WritePermit {
         this.permits.release();
     }
 
-    /** Let writes bypass the permits until {@link #relax()} is called. */
-    synchronized void hurry() {
+    /** Let writes bypass the permits until {@link #endUrgent()} is called. */
+    synchronized void beginUrgent() {
         if (this.queued != null) {
             this.queued.interrupt();
         }
         this.waiting++;
     }
 
-    synchronized void relax() {
+    synchronized void endUrgent() {
         this.waiting--;
     }
 

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-import io.processhub.internal.json.SealedKinds;
+import io.processhub.internal.json.SealedTypeIntrospector;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
@@ -31,15 +31,15 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class ArgsError {
 
-    private static final int LONGEST = 80;
+    private static final int MAX_VALUE_LENGTH = 80;
 
     private ArgsError() {
     }
 
     /** Describe why an object cannot be serialized as JSON. */
     static String ofObject(Object args, JacksonException ex) {
-        return args.getClass().getName() + " (expected: a value that can be serialized as JSON; " + location(ex, ": ") + rootMessage(ex)
-                + ")";
+        return args.getClass().getName() + " (expected: a value that can be serialized as JSON; " + location(ex, ": ")
+                + rootMessage(ex) + ")";
     }
 
     /** Describe why a string is not valid JSON or does not match a type. */
@@ -70,7 +70,7 @@ public final class ArgsError {
         }
         String what = (path.isEmpty() ? "" : path + ": ") + (value.isMissingNode() ? "missing" : shortened(value));
         if (ex instanceof InvalidTypeIdException kind) {
-            List<String> kinds = SealedKinds.names(kind.getBaseType().getRawClass());
+            List<String> kinds = SealedTypeIntrospector.names(kind.getBaseType().getRawClass());
             return what + (kinds.isEmpty() ? " cannot be read: " + ex.getOriginalMessage()
                     : " (expected: an object whose @type is one of " + kinds + ")");
         }
@@ -176,7 +176,7 @@ public final class ArgsError {
 
     public static String shortened(Object value) {
         String text = value.toString();
-        return (text.length() <= LONGEST) ? text : text.substring(0, LONGEST) + "…";
+        return (text.length() <= MAX_VALUE_LENGTH) ? text : text.substring(0, MAX_VALUE_LENGTH) + "…";
     }
 
     /** Describe a type in terms that suit the author of a JSON or YAML document. */

@@ -61,7 +61,7 @@ public final class ChildClient implements InvocationHandler {
         if (this.targets.isEmpty()) {
             // Unsupported methods are tolerated only if another method can be called.
             Arrays.stream(api.getMethods()).filter((method) -> !method.isDefault()).findFirst().ifPresent((method) -> {
-                throw new IllegalArgumentException(Target.refusal(method));
+                throw new IllegalArgumentException(Target.unsupportedReturnTypeMessage(method));
             });
         }
     }
@@ -100,18 +100,18 @@ public final class ChildClient implements InvocationHandler {
     }
 
     /** Describes how an interface method is called on the child. */
-    private record Target(Signature signature, boolean later, Duration timeout) {
+    private record Target(Signature signature, boolean async, Duration timeout) {
 
         static Target of(Class<?> api, Method method, @Nullable Duration timeout) {
             ResolvableType owner = ResolvableType.forClass(api).as(method.getDeclaringClass());
             return new Target(
                     new Signature(ChildMethods.id(api, method), ChildMethods.parameters(method, owner),
                             ChildMethods.reply(method, owner)),
-                    isLater(method) || ReactiveReturnAdapter.isKnown(method.getReturnType()),
+                    returnsFuture(method) || ReactiveReturnAdapter.isKnown(method.getReturnType()),
                     (timeout != null) ? timeout : timeout(api, method));
         }
 
-        static String refusal(Method method) {
+        static String unsupportedReturnTypeMessage(Method method) {
             return "return type of " + method + " (expected: a value, void, CompletableFuture, CompletionStage or"
                     + " Future, or a reactive type if Reactor is on the class path)";
         }
@@ -122,7 +122,7 @@ public final class ChildClient implements InvocationHandler {
             if (KotlinDetector.isSuspendingFunction(method)) {
                 return false;
             }
-            return isLater(method) ? type.isAssignableFrom(CompletableFuture.class)
+            return returnsFuture(method) ? type.isAssignableFrom(CompletableFuture.class)
                     : !isStream(type) || ReactiveReturnAdapter.isKnown(type);
         }
 
@@ -134,7 +134,7 @@ public final class ChildClient implements InvocationHandler {
                         .anyMatch((api) -> api.getName().equals("org.reactivestreams.Publisher"));
         }
 
-        private static boolean isLater(Method method) {
+        private static boolean returnsFuture(Method method) {
             return Future.class.isAssignableFrom(method.getReturnType())
                     || CompletionStage.class == method.getReturnType();
         }
@@ -157,34 +157,34 @@ public final class ChildClient implements InvocationHandler {
             throws Throwable {
         @Nullable Object[] args = (arguments != null) ? arguments : new Object[0];
         if (method.getDeclaringClass() == Object.class) {
-            return ofObject(proxy, method, args);
+            return invokeObjectMethod(proxy, method, args);
         }
         Target target = this.targets.get(method);
         if (target == null && !method.isDefault()) {
-            throw new UnsupportedOperationException(Target.refusal(method));
+            throw new UnsupportedOperationException(Target.unsupportedReturnTypeMessage(method));
         }
         if (target == null) {
-            return ofItself(proxy, method, args);
+            return runDefaultLocally(proxy, method, args);
         }
-        if (!target.later()) {
-            return method.isDefault() ? ofDefault(proxy, method, args, target) : await(call(target, args));
+        if (!target.async()) {
+            return method.isDefault() ? callOrRunDefault(proxy, method, args, target) : await(call(target, args));
         }
         return ReactiveReturnAdapter.isKnown(method.getReturnType())
-                ? ReactiveReturnAdapter.of(method.getReturnType(), () -> later(proxy, method, args, target))
-                : later(proxy, method, args, target);
+                ? ReactiveReturnAdapter.of(method.getReturnType(), () -> invokeAsync(proxy, method, args, target))
+                : invokeAsync(proxy, method, args, target);
     }
 
-    private CompletableFuture<@Nullable Object> later(Object proxy, Method method, @Nullable Object[] args,
+    private CompletableFuture<@Nullable Object> invokeAsync(Object proxy, Method method, @Nullable Object[] args,
             Target target) {
         if (!method.isDefault()) {
             return call(target, args);
         }
-        if (!canTravel(args, target)) {
-            return ofInterface(proxy, method, args, target);
+        if (!isSerializable(args, target)) {
+            return runDefaultAsFuture(proxy, method, args, target);
         }
         CompletableFuture<@Nullable Object> answer = call(target, args);
         return answer.exceptionallyCompose(
-                (failure) -> isNotSupported(failure) ? ofInterface(proxy, method, args, target) : answer);
+                (failure) -> isNotSupported(failure) ? runDefaultAsFuture(proxy, method, args, target) : answer);
     }
 
     private CompletableFuture<@Nullable Object> call(Target target, @Nullable Object[] args) {
@@ -196,24 +196,25 @@ public final class ChildClient implements InvocationHandler {
      * it, so the call is sent there first. The default implementation runs locally if the
      * child does not override it, or if the arguments cannot be serialized.
      */
-    private @Nullable Object ofDefault(Object proxy, Method method, @Nullable Object[] args, Target target)
+    private @Nullable Object callOrRunDefault(Object proxy, Method method, @Nullable Object[] args, Target target)
             throws Throwable {
-        if (!canTravel(args, target)) {
-            return ofItself(proxy, method, args);
+        if (!isSerializable(args, target)) {
+            return runDefaultLocally(proxy, method, args);
         }
         try {
             return await(call(target, args));
         }
         catch (ChildCallException ex) {
             if (isNotSupported(ex)) {
-                return ofItself(proxy, method, args);
+                return runDefaultLocally(proxy, method, args);
             }
             throw ex;
         }
     }
 
     /** Run a default implementation locally, even if its interface is not public. */
-    private static @Nullable Object ofItself(Object proxy, Method method, @Nullable Object[] args) throws Throwable {
+    private static @Nullable Object runDefaultLocally(Object proxy, Method method, @Nullable Object[] args)
+            throws Throwable {
         Class<?> api = method.getDeclaringClass();
         if (Modifier.isPublic(api.getModifiers())) {
             // JDK interfaces do not allow a private lookup.
@@ -225,7 +226,7 @@ public final class ChildClient implements InvocationHandler {
             .invokeWithArguments(args);
     }
 
-    private boolean canTravel(@Nullable Object[] args, Target target) {
+    private boolean isSerializable(@Nullable Object[] args, Target target) {
         try {
             this.json.writeAll(args, target.signature().parameters());
             return true;
@@ -242,10 +243,11 @@ public final class ChildClient implements InvocationHandler {
     }
 
     @SuppressWarnings("unchecked")
-    private static CompletableFuture<@Nullable Object> ofInterface(Object proxy, Method method, @Nullable Object[] args,
-            Target target) {
+    private static CompletableFuture<@Nullable Object> runDefaultAsFuture(Object proxy, Method method,
+            @Nullable Object[] args, Target target) {
         try {
-            CompletionStage<?> answer = ReactiveReturnAdapter.future(ofItself(proxy, method, args), target.timeout());
+            CompletionStage<?> answer = ReactiveReturnAdapter.future(runDefaultLocally(proxy, method, args),
+                    target.timeout());
             return (answer != null) ? ((CompletionStage<@Nullable Object>) answer).toCompletableFuture()
                     : CompletableFuture.completedFuture(null);
         }
@@ -254,7 +256,7 @@ public final class ChildClient implements InvocationHandler {
         }
     }
 
-    private @Nullable Object ofObject(Object proxy, Method method, @Nullable Object[] args) {
+    private @Nullable Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] args) {
         return switch (method.getName()) {
             case "equals" -> proxy == args[0];
             case "hashCode" -> System.identityHashCode(proxy);

@@ -59,7 +59,7 @@ final class ChildDependencies {
             return;
         }
         resolveClass(definition);
-        Executable maker = maker(definition);
+        Executable maker = factoryMethodOrConstructor(definition);
         if (maker != null) {
             requireParameters(beanName, maker);
         }
@@ -90,7 +90,7 @@ final class ChildDependencies {
      * Return the factory method or constructor that Spring calls, or {@code null} if
      * there are no parameters to check.
      */
-    private static @Nullable Executable maker(RootBeanDefinition definition) {
+    private static @Nullable Executable factoryMethodOrConstructor(RootBeanDefinition definition) {
         if (definition.getFactoryMethodName() != null) {
             return definition.getResolvedFactoryMethod();
         }
@@ -108,15 +108,15 @@ final class ChildDependencies {
     private void requireParameters(String beanName, Executable maker) {
         for (int i = 0; i < maker.getParameterCount(); i++) {
             MethodParameter parameter = MethodParameter.forExecutable(maker, i);
-            require(beanName, new Question(parameter), new InjectionPoint(parameter));
+            require(beanName, new NonInstantiatingDescriptor(parameter), new InjectionPoint(parameter));
         }
     }
 
     private void require(String beanName, Field field) {
-        require(beanName, new Question(field), new InjectionPoint(field));
+        require(beanName, new NonInstantiatingDescriptor(field), new InjectionPoint(field));
     }
 
-    private void require(String beanName, Question question, InjectionPoint point) {
+    private void require(String beanName, NonInstantiatingDescriptor question, InjectionPoint point) {
         Class<?> type = question.getDependencyType();
         if (type.isArray() || LENIENT.stream().anyMatch((lenient) -> lenient.isAssignableFrom(type))) {
             return;
@@ -134,16 +134,16 @@ final class ChildDependencies {
     }
 
     /** Resolves a dependency, but aborts instead of creating a bean. */
-    private final class Question extends DependencyDescriptor {
+    private final class NonInstantiatingDescriptor extends DependencyDescriptor {
 
         @Serial
         private static final long serialVersionUID = 1L;
 
-        Question(MethodParameter parameter) {
+        NonInstantiatingDescriptor(MethodParameter parameter) {
             super(parameter, true);
         }
 
-        Question(Field field) {
+        NonInstantiatingDescriptor(Field field) {
             super(field, true);
         }
 

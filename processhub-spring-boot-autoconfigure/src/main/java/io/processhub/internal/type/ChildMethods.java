@@ -15,7 +15,7 @@ import io.processhub.ChildProcess;
 import io.processhub.Concurrent;
 import io.processhub.MessageReceiver;
 import io.processhub.internal.json.DeclaredTypes;
-import io.processhub.internal.json.PerType;
+import io.processhub.internal.json.PerTypeCache;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ResolvableType;
@@ -36,7 +36,7 @@ public final class ChildMethods {
      */
     public static final String MERGE = "#merge";
 
-    private static final PerType<ChildMethods> KNOWN = new PerType<>(ChildMethods::new);
+    private static final PerTypeCache<ChildMethods> KNOWN = new PerTypeCache<>(ChildMethods::new);
 
     private final ResolvableType type;
 
@@ -58,7 +58,9 @@ public final class ChildMethods {
                 Arrays.stream(api.getMethods()).forEach((method) -> this.targets.put(RECEIVE, target(method)));
             }
             else if (isCallable(api)) {
-                Arrays.stream(api.getMethods()).filter(this::isOfChild).forEach((method) -> add(api, method));
+                Arrays.stream(api.getMethods())
+                    .filter(this::isImplementedByChild)
+                    .forEach((method) -> add(api, method));
             }
         }
     }
@@ -79,7 +81,7 @@ public final class ChildMethods {
      * Return whether the child implements the method itself. Default methods that it does
      * not override run in the caller; see {@link ChildClient}.
      */
-    private boolean isOfChild(Method method) {
+    private boolean isImplementedByChild(Method method) {
         if (Modifier.isStatic(method.getModifiers()) || method.isBridge()) {
             return false;
         }

@@ -26,9 +26,9 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Hides children from Spring's scheduler, which would start their {@link Scheduled}
- * methods as soon as the bean is created. Spring runs every {@link
- * MergedBeanDefinitionPostProcessor} after the other post-processors, so implementing
- * that interface places this one directly before the scheduler's.
+ * methods as soon as the bean is created. Spring runs every
+ * {@link MergedBeanDefinitionPostProcessor} after the other post-processors, so
+ * implementing that interface places this one directly before the scheduler's.
  */
 public final class ChildScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, Ordered {
 

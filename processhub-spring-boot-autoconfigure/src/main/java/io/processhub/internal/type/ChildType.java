@@ -17,8 +17,8 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
 /**
- * The bean definition of a class or bean method that is annotated with {@link
- * HubProcess}.
+ * The bean definition of a class or bean method that is annotated with
+ * {@link HubProcess}.
  *
  * @param name the value of the annotation
  * @param beanName the name of the bean that is created for each incarnation
@@ -42,7 +42,8 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         }
         if (!ChildProcess.class.isAssignableFrom(type)) {
             throw new HubStartException(
-                    "Child type '" + name + "': " + type.getName() + " is annotated with @HubProcess but does not implement "
+                    "Child type '" + name + "': " + type.getName()
+                            + " is annotated with @HubProcess but does not implement "
                             + ChildProcess.class.getSimpleName() + ".",
                     "Implement " + ChildProcess.class.getName()
                             + "<A>, where A is a record with its arguments, or Void if it takes none.");
@@ -55,9 +56,10 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                     "Each incarnation of a child needs its own instance: remove the other @Scope annotation,"
                             + " or add @Scope(\"prototype\") to the @Bean method.");
         }
-        if (isBuiltByConstructor(beans.getMergedBeanDefinition(beanName)) && isUndecided(type)) {
-            throw new HubStartException("Child type '" + name + "': " + type.getName()
-                    + " has several constructors, and Spring cannot determine which one to call.",
+        if (isBuiltByConstructor(beans.getMergedBeanDefinition(beanName)) && hasAmbiguousConstructors(type)) {
+            throw new HubStartException(
+                    "Child type '" + name + "': " + type.getName()
+                            + " has several constructors, and Spring cannot determine which one to call.",
                     "Annotate one of them with @Autowired.");
         }
         ResolvableType declared = declared(beanName, type, beans);
@@ -73,7 +75,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
      * Return whether Spring cannot select a constructor. For a Kotlin class, Spring uses
      * the primary constructor.
      */
-    private static boolean isUndecided(Class<?> type) {
+    private static boolean hasAmbiguousConstructors(Class<?> type) {
         Constructor<?>[] constructors = type.getDeclaredConstructors();
         return constructors.length > 1 && !KotlinDetector.isKotlinType(type)
                 && Arrays.stream(constructors)

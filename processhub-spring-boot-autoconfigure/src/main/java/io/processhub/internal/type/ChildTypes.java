@@ -67,7 +67,7 @@ public interface ChildTypes {
      * Return whether children of a type are CPU-bound and therefore run on platform
      * threads; {@code false} if this member does not know the type.
      */
-    default boolean computes(String type) {
+    default boolean isCpuBound(String type) {
         return false;
     }
 

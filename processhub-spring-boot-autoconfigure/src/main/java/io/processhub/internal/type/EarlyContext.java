@@ -40,8 +40,9 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     private ChildContext<@Nullable Object> begun() {
         ChildContext<@Nullable Object> child = this.begun;
         if (child == null) {
-            throw new IllegalStateException("The bean of child '" + key() + "' is still being created. Only key(), args()"
-            + " and metadata() are available until the child receives its state or starts running.");
+            throw new IllegalStateException(
+                    "The bean of child '" + key() + "' is still being created. Only key(), args()"
+                            + " and metadata() are available until the child receives its state or starts running.");
         }
         return child;
     }

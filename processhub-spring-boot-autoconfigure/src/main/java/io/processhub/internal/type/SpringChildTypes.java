@@ -66,7 +66,7 @@ public final class SpringChildTypes
 
     private final SortedMap<String, ChildType> types = new TreeMap<>();
 
-    private final Set<String> computing = new HashSet<>();
+    private final Set<String> cpuBoundTypes = new HashSet<>();
 
     /**
      * Find the child types of a hub, including those in parent contexts, without creating
@@ -90,18 +90,18 @@ public final class SpringChildTypes
                 ValueJson.of(BeanFactoryAnnotationUtils.qualifiedBeansOfType(beans, JacksonModule.class, JSON).values())
                     .withMaxSize(maxMessageSize));
         annotated(beans, (name, annotation, type) -> {
-            if (isOf(hub, hubs, annotation, type)) {
+            if (belongsTo(hub, hubs, annotation, type)) {
                 add(ChildType.of(annotation.value(), name, type, beans));
                 if (annotation.computes()) {
-                    this.computing.add(annotation.value());
+                    this.cpuBoundTypes.add(annotation.value());
                 }
             }
         });
         if (beans.getParentBeanFactory() instanceof ConfigurableListableBeanFactory parent && !hasHub(parent)) {
             SpringChildTypes above = new SpringChildTypes(parent, hub, hubs, maxMessageSize);
             above.types.forEach((name, type) -> {
-                if (this.types.putIfAbsent(name, type) == null && above.computing.contains(name)) {
-                    this.computing.add(name);
+                if (this.types.putIfAbsent(name, type) == null && above.cpuBoundTypes.contains(name)) {
+                    this.cpuBoundTypes.add(name);
                 }
             });
         }
@@ -115,7 +115,7 @@ public final class SpringChildTypes
         return beans.getBeanNamesForType(SpringChildTypes.class, true, false).length > 0;
     }
 
-    static void annotated(ConfigurableListableBeanFactory beans, Found found) {
+    static void annotated(ConfigurableListableBeanFactory beans, AnnotatedBeanCallback found) {
         for (String beanName : beans.getBeanDefinitionNames()) {
             HubProcess annotation = beans.findAnnotationOnBean(beanName, HubProcess.class, false);
             Class<?> type = beans.getType(beanName, false);
@@ -127,7 +127,7 @@ public final class SpringChildTypes
 
     /** Callback for each bean that is annotated with {@link HubProcess}. */
     @FunctionalInterface
-    interface Found {
+    interface AnnotatedBeanCallback {
 
         void accept(String beanName, HubProcess annotation, Class<?> type);
 
@@ -144,8 +144,8 @@ public final class SpringChildTypes
             annotated(context.getBeanFactory(), (name, annotation, type) -> {
                 if (!this.types.containsKey(annotation.value())) {
                     log.warn("Children of type '{}' cannot start: {} (bean '{}') is defined in a child context of the"
-                    + " hub's application context. Define it in the hub's context, or run the hub in the child context",
-                    annotation.value(), type.getName(), name);
+                            + " hub's application context. Define it in the hub's context, or run the hub in the child context",
+                            annotation.value(), type.getName(), name);
                 }
             });
         }
@@ -153,7 +153,8 @@ public final class SpringChildTypes
 
     private static ChildContext<?> building() {
         if (!BUILDING.isBound()) {
-            throw new NoSuchBeanDefinitionException(ChildContext.class, "it can be injected only while a child's bean is being created");
+            throw new NoSuchBeanDefinitionException(ChildContext.class,
+                    "it can be injected only while a child's bean is being created");
         }
         return BUILDING.get();
     }
@@ -171,7 +172,7 @@ public final class SpringChildTypes
                 .forEach((type) -> new ChildDependencies(type.beans()).require(type.beanName())));
     }
 
-    private static boolean isOf(String hub, List<String> hubs, HubProcess annotation, Class<?> type) {
+    private static boolean belongsTo(String hub, List<String> hubs, HubProcess annotation, Class<?> type) {
         String wanted = annotation.hub();
         if (!wanted.isEmpty() && !hubs.contains(wanted)) {
             throw new HubStartException(
@@ -179,7 +180,8 @@ public final class SpringChildTypes
                             + "', which does not exist (expected: one of " + hubs + ")"
                             + Suggestion.didYouMean(wanted, hubs) + ".",
                     "Name one of these hubs in its @HubProcess annotation, or omit the hub to use it in all hubs. Alternatively, add"
-                            + " processhub.hubs." + wanted + ", with enabled: false if that hub should not run in this application.");
+                            + " processhub.hubs." + wanted
+                            + ", with enabled: false if that hub should not run in this application.");
         }
         return wanted.isEmpty() || wanted.equals(hub);
     }
@@ -265,9 +267,9 @@ public final class SpringChildTypes
             altered = customizer.customize(altered);
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
-            throw new IllegalStateException("A ChildSpecCustomizer changed child '" + spec.key() + "' of type '"
-            + spec.type() + "' to '" + altered.key() + "' of type '" + altered.type()
-            + "' (expected: the same key and type)");
+            throw new IllegalStateException(
+                    "A ChildSpecCustomizer changed child '" + spec.key() + "' of type '" + spec.type() + "' to '"
+                            + altered.key() + "' of type '" + altered.type() + "' (expected: the same key and type)");
         }
         return altered;
     }
@@ -285,8 +287,8 @@ public final class SpringChildTypes
     }
 
     @Override
-    public boolean computes(String type) {
-        return this.computing.contains(type);
+    public boolean isCpuBound(String type) {
+        return this.cpuBoundTypes.contains(type);
     }
 
     @Override

@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ChildSource;
-import io.processhub.LongRun;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.durability.Postgres;
+import io.processhub.support.LongRun;
+import io.processhub.support.PostgresServer;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +45,7 @@ class TenantsTest {
 
     @Test
     void childrenFollowTableDuringMembershipChangesAndSurviveFailedPolls() {
-        try (Postgres postgres = Postgres.startOrSkip()) {
+        try (PostgresServer postgres = PostgresServer.startOrSkip()) {
             JdbcClient table = JdbcClient.create(postgres.database());
             table.sql("create table tenant (id varchar(40) primary key, plan varchar(20) not null)").update();
             table.sql("insert into tenant select 'tenant-' || n, 'small' from generate_series(1, ?) n")
@@ -79,7 +79,8 @@ class TenantsTest {
         assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(TENANTS);
     }
 
-    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, Postgres postgres, JdbcClient table) {
+    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, PostgresServer postgres,
+            JdbcClient table) {
         Map<String, String> before = Map.copyOf(TenantFeed.RUNNING);
         table.sql("alter table tenant rename to hidden").update();
         awaitDoubt((doubt) -> doubt.reason().startsWith("the poll failed"));

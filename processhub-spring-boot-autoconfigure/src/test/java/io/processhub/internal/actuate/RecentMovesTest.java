@@ -26,11 +26,11 @@ class RecentMovesTest {
     private final RecentMoves moves = new RecentMoves(() -> this.now);
 
     private void moved(String id, long epoch, MoveReason reason, boolean promoted) {
-        this.moves.hear(new ChildMoved(ChildKey.of(id), A, B, epoch, reason, promoted));
+        this.moves.onEvent(new ChildMoved(ChildKey.of(id), A, B, epoch, reason, promoted));
     }
 
     private void started(String id, long epoch) {
-        this.moves.hear(new ProcessHubEvent.ChildStarted(ChildKey.of(id), epoch, 1));
+        this.moves.onEvent(new ProcessHubEvent.ChildStarted(ChildKey.of(id), epoch, 1));
     }
 
     private void passMillis(long millis) {
@@ -65,7 +65,7 @@ class RecentMovesTest {
 
     @Test
     void takeoverDurationStartsWhenPreviousMemberLeft() {
-        this.moves.hear(new ProcessHubEvent.MemberLeft(new Member(A, "node-a", "a")));
+        this.moves.onEvent(new ProcessHubEvent.MemberLeft(new Member(A, "node-a", "a")));
         passMillis(300);
         moved("standby", 4, MoveReason.TAKEOVER, true);
         moved("c", 5, MoveReason.TAKEOVER, false);

@@ -14,10 +14,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.internal.durability.Postgres;
-import io.processhub.internal.protocol.Effect.AskArbiter;
+import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.partition.DatabaseArbiter;
+import io.processhub.support.PostgresServer;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -48,7 +48,7 @@ class ArbiterConnectionTest {
     private static final AtomicInteger USERS = new AtomicInteger();
 
     @AutoClose
-    private static Postgres postgres;
+    private static PostgresServer postgres;
 
     private final String user = "user" + USERS.incrementAndGet();
 
@@ -63,7 +63,7 @@ class ArbiterConnectionTest {
 
     @BeforeAll
     static void startDatabase() throws IOException {
-        postgres = Postgres.startOrSkip();
+        postgres = PostgresServer.startOrSkip();
         postgres.requirePasswords();
     }
 
@@ -206,7 +206,7 @@ class ArbiterConnectionTest {
     private void awaitResponse() {
         await().pollDelay(Duration.ZERO)
             .atMost(Duration.ofSeconds(15))
-            .untilAsserted(() -> assertThat(this.arbiter.ask(new AskArbiter(-1, null, Duration.ZERO)))
+            .untilAsserted(() -> assertThat(this.arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)))
                 .succeedsWithin(Duration.ofSeconds(5)));
     }
 

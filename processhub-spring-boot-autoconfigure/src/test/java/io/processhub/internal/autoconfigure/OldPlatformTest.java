@@ -21,7 +21,8 @@ class OldPlatformTest {
             "4.0.0-RC1, 25, needs Spring Boot 4.1 or later; this is Spring Boot 4.0.0-RC1.",
             "4.1.2, 21, needs Java 25 or later; this is Java 21." })
     void outdatedBootOrJavaIsReported(String boot, int java, String sentence) {
-        assertThatExceptionOfType(OldPlatform.Refusal.class).isThrownBy(() -> OldPlatform.check(boot, java))
+        assertThatExceptionOfType(OldPlatform.UnsupportedPlatformException.class)
+            .isThrownBy(() -> OldPlatform.check(boot, java))
             .withMessage("ProcessHub " + sentence)
             .satisfies((refusal) -> assertThat(
                     Objects.requireNonNull(new OldPlatform.Analyzer().analyze(refusal)).getDescription())

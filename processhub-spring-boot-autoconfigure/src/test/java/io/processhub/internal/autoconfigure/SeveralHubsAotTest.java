@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure;
 
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
+import io.processhub.support.TwoHubsApplication;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.aot.generate.ClassNameGenerator;
@@ -20,7 +21,7 @@ class SeveralHubsAotTest {
     @Test
     void generatedCodeCallsRegistrar() throws Exception {
         MockEnvironment environment = new MockEnvironment();
-        for (String property : SeveralHubsTogether.HUBS) {
+        for (String property : TwoHubsApplication.HUBS) {
             environment.setProperty(property.substring(0, property.indexOf('=')),
                     property.substring(property.indexOf('=') + 1));
         }

@@ -131,7 +131,7 @@ class CallLanesTest {
         for (int sent = 1; sent <= 3; sent++) {
             CallLane.Batch batch = last(sent);
             assertThat(batch.calls()).hasSize((sent == 1) ? 1 : 2);
-            this.lanes.taken(KEY, batch.number(), true);
+            this.lanes.accepted(KEY, batch.number(), true);
             this.lanes.resume(KEY);
         }
     }
@@ -144,10 +144,10 @@ class CallLanesTest {
         call("3");
         CallLane.Batch batch = last(1);
         assertThat(batch.calls()).hasSize(1);
-        this.lanes.taken(KEY, batch.number(), true);
+        this.lanes.accepted(KEY, batch.number(), true);
         this.lanes.resume(KEY);
         assertThat(last(2).calls()).hasSize(2);
-        this.lanes.answered(KEY, numbers(batch).getFirst(), new CallResult.Written("\"reply\""));
+        this.lanes.completed(KEY, numbers(batch).getFirst(), new CallResult.Serialized("\"reply\""));
         assertThat(first.get(30, TimeUnit.SECONDS)).isEqualTo("reply");
     }
 
@@ -158,12 +158,12 @@ class CallLanesTest {
         CallLane.Batch first = last(1);
         call("2");
         call("3");
-        this.lanes.answered(KEY, numbers(first).getFirst(), new CallResult.Shared("done"));
+        this.lanes.completed(KEY, numbers(first).getFirst(), new CallResult.Shared("done"));
         CallLane.Batch second = last(2);
         call("4");
         this.lanes.sweep();
         assertThat(this.sent).hasSize(2);
-        this.lanes.answered(KEY, numbers(second).getFirst(), new CallResult.Shared("done"));
+        this.lanes.completed(KEY, numbers(second).getFirst(), new CallResult.Shared("done"));
         assertThat(last(3).calls()).hasSize(1);
     }
 
@@ -172,12 +172,12 @@ class CallLanesTest {
         runsOn(A, 1);
         call("1");
         CallLane.Batch batch = last(1);
-        this.lanes.taken(KEY, batch.number(), true);
+        this.lanes.accepted(KEY, batch.number(), true);
         runsOn(B, 2);
         call("2");
         this.lanes.sweep();
         assertThat(this.sent).hasSize(1);
-        this.lanes.answered(KEY, numbers(batch).getFirst(), new CallResult.Shared("done"));
+        this.lanes.completed(KEY, numbers(batch).getFirst(), new CallResult.Shared("done"));
         assertThat(last(2).target()).isEqualTo(B);
     }
 
@@ -186,7 +186,7 @@ class CallLanesTest {
         runsOn(A, 1);
         call("1");
         CallLane.Batch batch = last(1);
-        this.lanes.taken(KEY, batch.number(), true);
+        this.lanes.accepted(KEY, batch.number(), true);
         call("2");
         CallLane.Batch second = last(2);
         this.lanes.returned(KEY, 0, numbers(batch), null, "it was stopped");

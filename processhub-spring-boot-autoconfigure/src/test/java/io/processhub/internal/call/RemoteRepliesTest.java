@@ -20,7 +20,7 @@ class RemoteRepliesTest {
 
     private static final CallMessage RECEIPT = new CallMessage.Taken(KEY, 7);
 
-    private static final CallMessage ANSWER = new CallMessage.Answered(KEY, 1, "\"done\"", null);
+    private static final CallMessage ANSWER = new CallMessage.CallResponse(KEY, 1, "\"done\"", null);
 
     private final List<CallMessage> sent = new ArrayList<>();
 
@@ -29,12 +29,12 @@ class RemoteRepliesTest {
     private final RemoteReplies replies = new RemoteReplies(this.sent::add, this.owing, ValueJson.PLAIN);
 
     private void answer() {
-        this.replies.answered(KEY, 1, new CallResult.Written("\"done\""));
+        this.replies.completed(KEY, 1, new CallResult.Serialized("\"done\""));
     }
 
     @Test
     void responseServesAsAcknowledgement() {
-        this.replies.taken(KEY, 7, true);
+        this.replies.accepted(KEY, 7, true);
         answer();
         this.owing.forEach(RemoteReplies::acknowledge);
         assertThat(this.sent).containsExactly(ANSWER);
@@ -43,14 +43,14 @@ class RemoteRepliesTest {
     @Test
     void responseMayPrecedeAcceptance() {
         answer();
-        this.replies.taken(KEY, 7, true);
+        this.replies.accepted(KEY, 7, true);
         assertThat(this.owing).isEmpty();
         assertThat(this.sent).containsExactly(ANSWER);
     }
 
     @Test
     void pendingCallIsAcknowledgedOnce() {
-        this.replies.taken(KEY, 7, true);
+        this.replies.accepted(KEY, 7, true);
         assertThat(this.sent).isEmpty();
         this.owing.forEach(RemoteReplies::acknowledge);
         this.owing.forEach(RemoteReplies::acknowledge);
@@ -59,7 +59,7 @@ class RemoteRepliesTest {
 
     @Test
     void callsToConcurrentChildAreAcknowledgedImmediately() {
-        this.replies.taken(KEY, 7, false);
+        this.replies.accepted(KEY, 7, false);
         assertThat(this.sent).containsExactly(RECEIPT);
     }
 

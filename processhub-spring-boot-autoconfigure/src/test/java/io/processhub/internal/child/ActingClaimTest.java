@@ -13,21 +13,21 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.hub.Tally;
-import io.processhub.internal.hub.Workers;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.MemoryStateStore;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.restart.ExitReason;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.MemoryStateStore;
+import io.processhub.support.Tally;
+import io.processhub.support.TestChildTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,15 +49,15 @@ class ActingClaimTest {
 
     private final List<Tally> beans = new CopyOnWriteArrayList<>();
 
-    private final Workers workers = new Workers();
+    private final TestChildTypes workers = new TestChildTypes();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateKeeping(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
 
     private final MonotonicClock clock = new MonotonicClock();
 
     private final ChildHost host = new ChildHost("test", this.workers.withBean("tally", this::newTally),
-            new LeaseEnd(this.clock, false, Duration.ZERO), this.checkpoints, (calls) -> {
+            new LeaseDeadline(this.clock, false, Duration.ZERO), this.checkpoints, (calls) -> {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {
             }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),
@@ -66,7 +66,7 @@ class ActingClaimTest {
     private final ChildThreads supervisor = new ChildThreads(this.host, (_) -> true);
 
     private Tally newTally() {
-        Tally tally = new Tally(this.workers, new Tally.Habits());
+        Tally tally = new Tally(this.workers, new Tally.Behavior());
         this.beans.add(tally);
         return tally;
     }
@@ -102,7 +102,7 @@ class ActingClaimTest {
     @Test
     void threadStartsOnlyAfterStateIsLoaded() {
         this.store.hold();
-        keptElsewhere(0, 40);
+        saveOnOtherMember(0, 40);
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
         await().atMost(SOON).until(() -> this.store.opens() == 1);
         assertThat(this.beans).isEmpty();
@@ -140,7 +140,7 @@ class ActingClaimTest {
     }
 
     private void follow(long epoch, Role role) {
-        this.supervisor.follow(new Effect.ChangeClaim(SPEC.key(), 1, 1, claim(epoch, role)));
+        this.supervisor.changeClaim(new Effect.ChangeClaim(SPEC.key(), 1, 1, claim(epoch, role)));
     }
 
     private static void awaitRole(ChildContext<?> child, long epoch, Role role) {
@@ -148,7 +148,7 @@ class ActingClaimTest {
     }
 
     /** Simulate another member that has opened the state and saved a new count. */
-    private void keptElsewhere(long epoch, long count) {
+    private void saveOnOtherMember(long epoch, long count) {
         this.store.write(SPEC.key(), new StoredState(START_ID, epoch, 100,
                 "{\"count\":%d}".formatted(count).getBytes(StandardCharsets.UTF_8)));
     }
@@ -215,18 +215,18 @@ class ActingClaimTest {
         ChildContext<?> child = start(Role.ACTIVE);
         Tally tally = this.beans.getFirst();
         tally.count();
-        tally.keep();
+        tally.checkpoint();
         await().atMost(SOON).until(() -> this.checkpoints.counts().written() == 1);
         follow(1, Role.PASSIVE);
-        keptElsewhere(2, 40);
+        saveOnOtherMember(2, 40);
         tally.count();
-        tally.keep();
+        tally.checkpoint();
         assertThat(this.checkpoints.counts().taken()).isEqualTo(1);
         follow(3, Role.ACTIVE);
         awaitRole(child, 3, Role.ACTIVE);
         assertThat(tally.value()).isEqualTo(40);
         tally.count();
-        tally.keep();
+        tally.checkpoint();
         await().atMost(SOON).until(() -> this.checkpoints.counts().written() == 2);
         assertThat(child.isActive()).isTrue();
         assertThat(this.beans).hasSize(1);
@@ -238,10 +238,10 @@ class ActingClaimTest {
         Tally tally = this.beans.getFirst();
         this.store.hold();
         tally.count();
-        tally.keep();
+        tally.checkpoint();
         await().atMost(SOON).until(() -> this.store.saves() == 1);
         follow(1, Role.PASSIVE);
-        keptElsewhere(2, 40);
+        saveOnOtherMember(2, 40);
         this.store.release();
         await().atMost(SOON).until(() -> this.checkpoints.counts().refused() == 1);
         follow(3, Role.ACTIVE);
@@ -268,14 +268,14 @@ class ActingClaimTest {
         follow(1, Role.PASSIVE);
         this.store.release();
         assertThat(running().role()).isEqualTo(Role.PASSIVE);
-        this.beans.getFirst().keep();
+        this.beans.getFirst().checkpoint();
         assertThat(this.checkpoints.counts().taken()).isZero();
     }
 
     @Test
     void laterOfTwoQuickPromotionsWins() {
         ChildContext<?> child = start(Role.PASSIVE);
-        keptElsewhere(1, 40);
+        saveOnOtherMember(1, 40);
         this.store.fail(true);
         follow(2, Role.ACTIVE);
         await().atMost(SOON).until(() -> this.store.opens() > 0);
@@ -307,7 +307,7 @@ class ActingClaimTest {
                 }), followed::add);
         promotion.begin(this.host.types().create(SPEC));
         promotion.end();
-        promotion.follow(claim(2, Role.ACTIVE));
+        promotion.changeClaim(claim(2, Role.ACTIVE));
         await().during(Duration.ofMillis(300)).atMost(SOON).until(() -> this.store.opens() == 0 && followed.isEmpty());
     }
 

@@ -40,7 +40,7 @@ class ChildMailboxTest {
 
     private static final MemberId CALLER = new MemberId("caller");
 
-    private final Heard replies = new Heard();
+    private final RecordingReplies replies = new RecordingReplies();
 
     private final RegistryView view = new RegistryView();
 
@@ -50,13 +50,13 @@ class ChildMailboxTest {
 
     private @Nullable ChildMailbox here;
 
-    private final IncomingCalls desk = new IncomingCalls(SELF, this.view, (key, standingBy) -> {
-        this.meanwhile.run();
+    private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view, (key, standingBy) -> {
+        this.duringLookup.run();
         return this.here;
     }, ValueJson.PLAIN);
 
     /** Runs while a call looks up its child's mailbox. */
-    private Runnable meanwhile = () -> {
+    private Runnable duringLookup = () -> {
     };
 
     private final MessageReceiver<Object> bean = new Receiver();
@@ -78,12 +78,12 @@ class ChildMailboxTest {
     }
 
     /** Records the replies sent to the caller. */
-    private static final class Heard implements CallReplies {
+    private static final class RecordingReplies implements CallReplies {
 
         private final Queue<String> all = new ConcurrentLinkedQueue<>();
 
         @Override
-        public void taken(ChildKey key, long batch, boolean inTurn) {
+        public void accepted(ChildKey key, long batch, boolean inTurn) {
             this.all.add("taken " + batch);
         }
 
@@ -93,7 +93,7 @@ class ChildMailboxTest {
         }
 
         @Override
-        public void answered(ChildKey key, long number, CallResult outcome) {
+        public void completed(ChildKey key, long number, CallResult outcome) {
             this.all.add("answered " + number
                     + ((outcome instanceof CallResult.Failed failed) ? " " + failed.failure().reason() : ""));
         }
@@ -104,7 +104,7 @@ class ChildMailboxTest {
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 Thread.ofVirtual().factory(), this.active::get, () -> {
                 }, (theirs) -> {
-                }, this.desk::giveBack, (call) -> null);
+                }, this.incomingCalls::returnCalls, (call) -> null);
         this.here = mailbox;
         return mailbox;
     }
@@ -117,10 +117,10 @@ class ChildMailboxTest {
                         .of(new Object[] { messages[i] }, new Type[] { Object.class }, ValueJson.PLAIN, true),
                     System.nanoTime() + 60_000_000_000L, this.replies, Map.of()));
         }
-        this.desk.receive(CALLER, KEY, batch, round, calls, this.replies);
+        this.incomingCalls.receive(CALLER, KEY, batch, round, calls, this.replies);
     }
 
-    private void awaitHeard(String... expected) {
+    private void awaitReplies(String... expected) {
         await().atMost(Duration.ofSeconds(30))
             .untilAsserted(() -> assertThat(this.replies.all).containsExactlyInAnyOrder(expected));
     }
@@ -132,7 +132,7 @@ class ChildMailboxTest {
         call(2, 1, "c");
         assertThat(this.received).isEmpty();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
-        awaitHeard("taken 1", "taken 2", "answered 10", "answered 11", "answered 20");
+        awaitReplies("taken 1", "taken 2", "answered 10", "answered 11", "answered 20");
         assertThat(this.received).containsExactly("a", "b", "c");
     }
 
@@ -142,9 +142,9 @@ class ChildMailboxTest {
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         this.active.set(false);
         call(1, 1, "a", "b");
-        awaitHeard("taken 1", "returned 0 [10, 11]");
+        awaitReplies("taken 1", "returned 0 [10, 11]");
         call(2, 2, "c");
-        awaitHeard("taken 1", "returned 0 [10, 11]", "returned 2 [20]");
+        awaitReplies("taken 1", "returned 0 [10, 11]", "returned 2 [20]");
         assertThat(this.received).isEmpty();
     }
 
@@ -155,12 +155,12 @@ class ChildMailboxTest {
         call(1, 1, "block", "b");
         await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("block"));
         mailbox.close();
-        awaitHeard("taken 1", "returned 0 [11]");
+        awaitReplies("taken 1", "returned 0 [11]");
         Thread end = Thread.startVirtualThread(() -> mailbox.end(Duration.ofMinutes(1)));
         assertThat(end.join(Duration.ofMillis(50))).isFalse();
         this.release.countDown();
         assertThat(end.join(Duration.ofSeconds(30))).isTrue();
-        awaitHeard("taken 1", "returned 0 [11]", "answered 10");
+        awaitReplies("taken 1", "returned 0 [11]", "answered 10");
         assertThat(this.received).containsExactly("block");
     }
 
@@ -171,7 +171,7 @@ class ChildMailboxTest {
         call(1, 1, "block");
         await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("block"));
         mailbox.end(Duration.ofMillis(1));
-        awaitHeard("taken 1", "answered 10 " + Reason.CHILD_STOPPED);
+        awaitReplies("taken 1", "answered 10 " + Reason.CHILD_STOPPED);
     }
 
     @Test
@@ -179,13 +179,13 @@ class ChildMailboxTest {
         ChildMailbox first = open();
         call(1, 1, "a");
         first.close();
-        awaitHeard("taken 1", "returned 0 [10]");
+        awaitReplies("taken 1", "returned 0 [10]");
         ChildMailbox second = open();
         second.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(2, 1, "b");
-        awaitHeard("taken 1", "returned 0 [10]", "returned 2 [20]");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]");
         call(3, 2, "a", "b");
-        awaitHeard("taken 1", "returned 0 [10]", "returned 2 [20]", "taken 3", "answered 30", "answered 31");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]", "taken 3", "answered 30", "answered 31");
         assertThat(this.received).containsExactly("a", "b");
     }
 
@@ -193,12 +193,12 @@ class ChildMailboxTest {
     void callDoesNotOvertakeCallsReturnedDuringMailboxLookup() {
         ChildMailbox first = open();
         call(1, 1, "a");
-        this.meanwhile = () -> {
+        this.duringLookup = () -> {
             first.close();
             open().open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         };
         call(2, 1, "b");
-        awaitHeard("taken 1", "returned 0 [10]", "returned 2 [20]");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]");
         assertThat(this.received).isEmpty();
     }
 
@@ -207,7 +207,7 @@ class ChildMailboxTest {
         open();
         call(1, 1, Collections.nCopies(CallQueue.MAX_CALLS, "a").toArray());
         call(20_000, 1, "b", "c");
-        awaitHeard("taken 1", "taken 20000", "answered 200000 " + Reason.OVERLOADED,
+        awaitReplies("taken 1", "taken 20000", "answered 200000 " + Reason.OVERLOADED,
                 "answered 200001 " + Reason.OVERLOADED);
     }
 
@@ -216,13 +216,13 @@ class ChildMailboxTest {
         Claim claim = new Claim(new MemberId("other"), 7, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 7, 1, List.of(claim), 1, 0));
         call(1, 1, "a");
-        awaitHeard("returned 1 [10] other");
+        awaitReplies("returned 1 [10] other");
     }
 
     @Test
     void expiredCallIsNotExecuted() {
         ChildMailbox mailbox = open();
-        this.desk.receive(CALLER, KEY, 1, 1,
+        this.incomingCalls.receive(CALLER, KEY, 1, 1,
                 List.of(new IncomingCall(
                         CALLER, KEY, 1, 1, ChildMethods.RECEIVE, IncomingArguments.of(new Object[] { "late" },
                                 new Type[] { Object.class }, ValueJson.PLAIN, true),
@@ -230,7 +230,7 @@ class ChildMailboxTest {
                 this.replies);
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(2, 1, "b");
-        awaitHeard("taken 1", "taken 2", "answered 20");
+        awaitReplies("taken 1", "taken 2", "answered 20");
         assertThat(this.received).containsExactly("b");
     }
 

@@ -17,16 +17,17 @@ class ExecutionStateTest {
 
     private final MonotonicClock clock = new MonotonicClock();
 
-    private final LeaseEnd lease = new LeaseEnd(this.clock, true, Duration.ofSeconds(1));
+    private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofSeconds(1));
 
-    private final AtomicInteger found = new AtomicInteger();
+    private final AtomicInteger fencedNotifications = new AtomicInteger();
 
     private final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 
-    private final ExecutionState activity = new ExecutionState(this.lease, new Thread(), this.found::incrementAndGet);
+    private final ExecutionState state = new ExecutionState(this.lease, new Thread(),
+            this.fencedNotifications::incrementAndGet);
 
     /** Run the check on a new thread, and return once that thread is waiting. */
-    private Asking ask(BooleanSupplier question) {
+    private PendingCheck startCheck(BooleanSupplier question) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Thread thread = Thread.ofPlatform().start(() -> {
             boolean answered = question.getAsBoolean();
@@ -34,10 +35,10 @@ class ExecutionStateTest {
             answer.complete(answered);
         });
         await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
-        return new Asking(thread, answer);
+        return new PendingCheck(thread, answer);
     }
 
-    private record Asking(Thread thread, CompletableFuture<Boolean> answer) {
+    private record PendingCheck(Thread thread, CompletableFuture<Boolean> answer) {
     }
 
     private void renew() {
@@ -46,15 +47,15 @@ class ExecutionStateTest {
 
     @Test
     void childIsActiveAgainWhenLeaseIsRenewed() {
-        Asking asking = ask(this.activity::isActive);
+        PendingCheck asking = startCheck(this.state::isActive);
         renew();
         assertThat(asking.answer().join()).isTrue();
-        assertThat(this.found).hasValue(0);
+        assertThat(this.fencedNotifications).hasValue(0);
     }
 
     @Test
     void applicationInterruptDoesNotEndWaitForLease() {
-        Asking asking = ask(this.activity::isActive);
+        PendingCheck asking = startCheck(this.state::isActive);
         asking.thread().interrupt();
         await().until(() -> !asking.thread().isInterrupted());
         renew();
@@ -64,10 +65,10 @@ class ExecutionStateTest {
 
     @Test
     void finalCheckpointIsAllowedOnInterruptedThread() {
-        this.activity.stop();
-        Asking asking = ask(() -> {
+        this.state.stop();
+        PendingCheck asking = startCheck(() -> {
             Thread.currentThread().interrupt();
-            return this.activity.isEntitled();
+            return this.state.holdsClaim();
         });
         renew();
         assertThat(asking.answer().join()).isTrue();
@@ -75,21 +76,21 @@ class ExecutionStateTest {
 
     @Test
     void stopEndsWaitForLease() {
-        Asking asking = ask(this.activity::isActive);
-        this.activity.stop();
+        PendingCheck asking = startCheck(this.state::isActive);
+        this.state.stop();
         assertThat(asking.answer().join()).isFalse();
-        assertThat(this.found).as("the member needs no notification").hasValue(0);
+        assertThat(this.fencedNotifications).as("the member needs no notification").hasValue(0);
     }
 
     @Test
     void fencingIsPermanentAndReportedOnce() {
         renew();
-        this.activity.limit(Instant.EPOCH);
-        assertThat(this.activity.isActive()).isFalse();
-        assertThat(this.found).hasValue(1);
-        this.activity.limit(null);
-        assertThat(this.activity.isActive()).as("a fenced child stays inactive").isFalse();
-        assertThat(this.found).hasValue(1);
+        this.state.limit(Instant.EPOCH);
+        assertThat(this.state.isActive()).isFalse();
+        assertThat(this.fencedNotifications).hasValue(1);
+        this.state.limit(null);
+        assertThat(this.state.isActive()).as("a fenced child stays inactive").isFalse();
+        assertThat(this.fencedNotifications).hasValue(1);
     }
 
 }

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.hub.Workers;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.state.StateBytes;
+import io.processhub.internal.state.StateCodec;
+import io.processhub.support.TestChildTypes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,15 +21,15 @@ class PrewarmedBeansTest {
 
     private static final ChildSpec SPEC = ChildSpec.of("a", "idle", null);
 
-    private final Workers workers = new Workers();
+    private final TestChildTypes workers = new TestChildTypes();
 
     private final BlockingQueue<CoordinatorInput> signals = new LinkedBlockingQueue<>();
 
-    private final PrewarmedBeans preparations = new PrewarmedBeans(this.workers,
-            new StateBytes(new JsonStateSerializer(), 1000), this.signals::add,
+    private final PrewarmedBeans beans = new PrewarmedBeans(this.workers,
+            new StateCodec(new JsonStateSerializer(), 1000), this.signals::add,
             new ExecutionMonitor(ExecutionSettings.DEFAULT));
 
-    private CoordinatorInput.ChildPrepared heard() throws InterruptedException {
+    private CoordinatorInput.ChildPrepared awaitPrepared() throws InterruptedException {
         CoordinatorInput signal = this.signals.poll(30, TimeUnit.SECONDS);
         assertThat(signal).isInstanceOf(CoordinatorInput.ChildPrepared.class);
         return (CoordinatorInput.ChildPrepared) signal;
@@ -37,11 +37,11 @@ class PrewarmedBeansTest {
 
     @Test
     void prewarmedBeanCanBeTakenOnce() throws Exception {
-        this.preparations.prepare(SPEC);
-        assertThat(heard()).isEqualTo(new CoordinatorInput.ChildPrepared(SPEC.key(), null));
+        this.beans.prepare(SPEC);
+        assertThat(awaitPrepared()).isEqualTo(new CoordinatorInput.ChildPrepared(SPEC.key(), null));
         assertThat(this.workers.built()).isEqualTo(1);
-        assertThat(this.preparations.take(SPEC)).isNotNull();
-        assertThat(this.preparations.take(SPEC)).isNull();
+        assertThat(this.beans.take(SPEC)).isNotNull();
+        assertThat(this.beans.take(SPEC)).isNull();
         assertThat(this.workers.destroyed()).isZero();
     }
 
@@ -50,11 +50,11 @@ class PrewarmedBeansTest {
         CompletableFuture<Void> ready = new CompletableFuture<>();
         this.workers.slowToBuild("slow", ready);
         ChildSpec slow = ChildSpec.of("a", "slow", null);
-        this.preparations.prepare(slow);
+        this.beans.prepare(slow);
         CompletableFuture<Object> taken = new CompletableFuture<>();
         Thread.startVirtualThread(() -> {
             try {
-                taken.complete(this.preparations.take(slow));
+                taken.complete(this.beans.take(slow));
             }
             catch (InterruptedException ex) {
                 taken.completeExceptionally(ex);
@@ -67,45 +67,45 @@ class PrewarmedBeansTest {
 
     @Test
     void discardedBeanIsDestroyed() throws Exception {
-        this.preparations.prepare(SPEC);
-        heard();
-        this.preparations.discard(SPEC.key());
+        this.beans.prepare(SPEC);
+        awaitPrepared();
+        this.beans.discard(SPEC.key());
         await().until(() -> this.workers.destroyed() == 1);
-        assertThat(this.preparations.take(SPEC)).isNull();
-        this.preparations.discard(ChildKey.of("nobody"));
+        assertThat(this.beans.take(SPEC)).isNull();
+        this.beans.discard(ChildKey.of("nobody"));
     }
 
     @Test
     void aBeanThatWasBuiltForOtherArgumentsIsDestroyed() throws Exception {
-        this.preparations.prepare(SPEC);
-        assertThat(this.preparations.take(SPEC.tag("other"))).isNull();
+        this.beans.prepare(SPEC);
+        assertThat(this.beans.take(SPEC.tag("other"))).isNull();
         await().until(() -> this.workers.destroyed() == 1);
     }
 
     @Test
     void replacedBeanIsDestroyed() throws Exception {
-        this.preparations.prepare(SPEC);
-        this.preparations.prepare(SPEC);
+        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC);
         await().until(() -> this.workers.destroyed() == 1);
-        assertThat(this.preparations.take(SPEC)).isNotNull();
+        assertThat(this.beans.take(SPEC)).isNotNull();
         assertThat(this.workers.built()).isEqualTo(2);
     }
 
     @Test
     void creationFailureIsReported() throws Exception {
         ChildSpec unknown = ChildSpec.of("a", "unknown", null);
-        this.preparations.prepare(unknown);
-        assertThat(heard().failure()).contains("UnknownTypeException");
-        assertThat(this.preparations.take(unknown)).isNull();
+        this.beans.prepare(unknown);
+        assertThat(awaitPrepared().failure()).contains("UnknownTypeException");
+        assertThat(this.beans.take(unknown)).isNull();
     }
 
     @Test
     void beansAreDestroyedOnAndAfterClose() throws Exception {
-        this.preparations.prepare(SPEC);
-        heard();
-        this.preparations.close();
+        this.beans.prepare(SPEC);
+        awaitPrepared();
+        this.beans.close();
         await().until(() -> this.workers.destroyed() == 1);
-        this.preparations.prepare(SPEC);
+        this.beans.prepare(SPEC);
         await().until(() -> this.workers.destroyed() == 2);
     }
 

@@ -18,49 +18,49 @@ class RoleSignalsTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    private final List<Role> told = new CopyOnWriteArrayList<>();
+    private final List<Role> delivered = new CopyOnWriteArrayList<>();
 
-    private static RoleSignals signals() {
-        return new RoleSignals(ChildKey.of("k"), "hub/k#1", (role) -> true);
+    private static RoleNotifier signals() {
+        return new RoleNotifier(ChildKey.of("k"), "hub/k#1", (role) -> true);
     }
 
     @Test
     void initialRolesAreDeliveredOnOpenAndLaterOnesInOrder() {
-        RoleSignals signals = signals();
+        RoleNotifier signals = signals();
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        signals.open((RoleAware) this.told::add);
-        assertThat(this.told).containsExactly(Role.PASSIVE, Role.ACTIVE);
+        signals.open((RoleAware) this.delivered::add);
+        assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        await().atMost(SOON).until(() -> this.told.size() == 4);
-        assertThat(this.told).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE, Role.ACTIVE);
+        await().atMost(SOON).until(() -> this.delivered.size() == 4);
+        assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE, Role.ACTIVE);
     }
 
     @Test
     void onlyEnabledRolesAreDelivered() {
-        RoleSignals signals = new RoleSignals(ChildKey.of("k"), "hub/k#1", (role) -> role == Role.ACTIVE);
+        RoleNotifier signals = new RoleNotifier(ChildKey.of("k"), "hub/k#1", (role) -> role == Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        signals.open((RoleAware) this.told::add);
-        assertThat(this.told).containsExactly(Role.ACTIVE);
+        signals.open((RoleAware) this.delivered::add);
+        assertThat(this.delivered).containsExactly(Role.ACTIVE);
     }
 
     @Test
     void deliveryContinuesAfterCallbackThrows() {
-        RoleSignals signals = signals();
+        RoleNotifier signals = signals();
         signals.add(Role.PASSIVE);
         signals.open((RoleAware) (role) -> {
-            this.told.add(role);
+            this.delivered.add(role);
             throw new IllegalStateException("no");
         });
         signals.add(Role.ACTIVE);
-        await().atMost(SOON).untilAsserted(() -> assertThat(this.told).containsExactly(Role.PASSIVE, Role.ACTIVE));
+        await().atMost(SOON).untilAsserted(() -> assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE));
     }
 
     @Test
     void callbacksNeverOverlapAndEndWaitsForRunningOne() throws Exception {
-        RoleSignals signals = signals();
+        RoleNotifier signals = signals();
         AtomicInteger inside = new AtomicInteger();
         CountDownLatch begun = new CountDownLatch(1);
         signals.open((RoleAware) (role) -> {
@@ -70,7 +70,7 @@ class RoleSignalsTest {
                 Thread.sleep(Long.MAX_VALUE);
             }
             finally {
-                this.told.add(role);
+                this.delivered.add(role);
                 inside.decrementAndGet();
             }
         });
@@ -79,9 +79,9 @@ class RoleSignalsTest {
         begun.await();
         signals.end();
         assertThat(inside).hasValue(0);
-        assertThat(this.told).containsExactly(Role.ACTIVE);
+        assertThat(this.delivered).containsExactly(Role.ACTIVE);
         signals.add(Role.ACTIVE);
-        assertThat(this.told).hasSize(1);
+        assertThat(this.delivered).hasSize(1);
     }
 
 }

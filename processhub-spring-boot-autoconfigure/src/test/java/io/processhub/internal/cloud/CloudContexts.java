@@ -8,7 +8,7 @@ import io.processhub.HubProcess;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.ChildRoutingAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
-import io.processhub.internal.autoconfigure.TestCluster;
+import io.processhub.support.TestCluster;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;

@@ -28,9 +28,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests a single member whose partition tolerance strategy throws. */
 class BrokenQuorumTest {
 
-    private static final Member SELF = OneMember.A;
+    private static final Member SELF = CoordinatorHarness.A;
 
-    private final Moody strategy = new Moody();
+    private final FailingStrategy strategy = new FailingStrategy();
 
     private final HubCoordinator coordinator = new HubCoordinator(
             new HubSettings("hub", new ConsistentHashing(), new Singularity(), new ColdSwap(), new PubSub(),
@@ -45,7 +45,7 @@ class BrokenQuorumTest {
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
-    private static final class Moody implements PartitionToleranceStrategy {
+    private static final class FailingStrategy implements PartitionToleranceStrategy {
 
         private boolean broken;
 
@@ -87,7 +87,7 @@ class BrokenQuorumTest {
                 if (effect instanceof Effect.Send send && send.node().equals(SELF.node())) {
                     this.coming.add(new CoordinatorInput.Received(send.message()));
                 }
-                else if (effect instanceof Effect.Report) {
+                else if (effect instanceof Effect.LogFailure) {
                     this.reports.add(effect);
                 }
                 else if (effect instanceof Effect.CompleteStart start) {
@@ -99,7 +99,7 @@ class BrokenQuorumTest {
 
     @Test
     void startBeforeTheFirstQuorumCompletesEvenIfTheStrategyThrows() {
-        ChildSpec child = OneMember.spec(0);
+        ChildSpec child = CoordinatorHarness.spec(0);
         this.strategy.broken = true;
         this.coming.add(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(2)));
         pass(Duration.ofSeconds(3));

@@ -20,15 +20,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests updating the spec of a running child. */
 class ChangedSpecTest {
 
-    private static final ChildSpec CHILD = OneMember.spec(0);
+    private static final ChildSpec CHILD = CoordinatorHarness.spec(0);
 
     private static final ChildSpec RENAMED = CHILD.tag("new").metadata("owner", "somebody");
 
     private static final ChildSpec CHANGED = CHILD.args(new Json("1"));
 
-    private static UpdateResult change(OneMember one, ChildSpec... specs) {
-        one.hear(new CoordinatorInput.Update(5, List.of(specs), List.of(), Duration.ofSeconds(10)));
-        one.answerMap();
+    private static UpdateResult change(CoordinatorHarness one, ChildSpec... specs) {
+        one.receive(new CoordinatorInput.Update(5, List.of(specs), List.of(), Duration.ofSeconds(10)));
+        one.completeMapCalls();
         return one.take(Effect.CompleteUpdate.class).getFirst().result();
     }
 
@@ -38,16 +38,16 @@ class ChangedSpecTest {
 
     @Test
     void changingTagsOrMetadataDoesNotRestartTheChild() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         assertThat(change(one, RENAMED).updated()).containsExactly(CHILD.key());
         assertThat(one.inMap(CHILD).spec()).isEqualTo(RENAMED);
-        assertThat(one.all()).noneMatch((effect) -> effect instanceof Effect.StopChild
+        assertThat(one.takeAll()).noneMatch((effect) -> effect instanceof Effect.StopChild
                 || effect instanceof Effect.StartChild || effect instanceof Effect.FreezeChild);
     }
 
     @Test
     void changingArgumentsRestartsTheChildOnce() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         change(one, CHANGED);
         assertThat(one.endStopped()).hasSize(1);
         List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
@@ -55,20 +55,23 @@ class ChangedSpecTest {
             assertThat(start.spec()).isEqualTo(CHANGED);
             assertThat(start.claim().incarnation()).isEqualTo(2);
         });
-        one.answerMap();
+        one.completeMapCalls();
         one.tickAfter(Duration.ofSeconds(30));
         assertThat(one.endStopped()).isEmpty();
     }
 
     @Test
     void restartAttemptsAHandoverAndFallsBackToAStop() {
-        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 20);
-        ChildSpec changed = OneMember.ownedBy(OneMember.A, 20, OneMember.A, OneMember.B).getFirst().args(new Json("1"));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(new HotSwap(true)), 20);
+        ChildSpec changed = CoordinatorHarness
+            .ownedBy(CoordinatorHarness.A, 20, CoordinatorHarness.A, CoordinatorHarness.B)
+            .getFirst()
+            .args(new Json("1"));
         change(one, changed);
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
         assertThat(freeze.handover()).isTrue();
         assertThat(freeze.forced()).isTrue();
-        one.hear(new CoordinatorInput.MoveRefused(freeze.key(), freeze.epoch(), freeze.incarnation(), false,
+        one.receive(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(), freeze.incarnation(), false,
                 "it is too large"));
         assertThat(one.endStopped()).hasSize(1);
         assertThat(one.take(Effect.StartChild.class)).singleElement()
@@ -77,14 +80,14 @@ class ChangedSpecTest {
 
     @Test
     void updateRestartsAParkedChild() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         for (int start = 1; start <= 3; start++) {
             one.fails(CHILD, 10, start);
-            one.answerMap();
+            one.completeMapCalls();
             one.tickAfter(Duration.ofSeconds(1));
         }
-        one.answerMap();
-        one.all();
+        one.completeMapCalls();
+        one.takeAll();
         change(one, CHANGED);
         assertThat(one.take(Effect.StartChild.class)).singleElement()
             .satisfies((start) -> assertThat(start.spec()).isEqualTo(CHANGED));
@@ -92,9 +95,9 @@ class ChangedSpecTest {
 
     @Test
     void updateFailsForAnUnknownChildOrADifferentType() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
-        assertThat(change(one, OneMember.spec(1)).errors())
-            .containsExactly(new ChildError.NotFound(OneMember.spec(1).key()));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        assertThat(change(one, CoordinatorHarness.spec(1)).errors())
+            .containsExactly(new ChildError.NotFound(CoordinatorHarness.spec(1).key()));
         assertThat(change(one, ChildSpec.of(CHILD.key().value(), "other", Json.NULL)).errors()).singleElement()
             .satisfies((error) -> assertThat(error.message()).contains("the type cannot be changed from worker"));
         assertThat(one.inMap(CHILD).spec()).isEqualTo(CHILD);
@@ -102,13 +105,13 @@ class ChangedSpecTest {
 
     @Test
     void updateIsRetriedWhenTheStoredRevisionIsAheadOfTheLocalClock() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         long ahead = one.now().plusSeconds(100).toEpochMilli();
         one.inMap(changed(RENAMED, ahead, one.inMap(CHILD)));
-        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
-        one.answerMap();
+        one.receive(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteUpdate.class)).isEmpty();
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteUpdate.class)).hasSize(1);
         assertThat(one.inMap(CHILD).spec()).isEqualTo(CHANGED);
         assertThat(one.inMap(CHILD).revision()).isGreaterThan(ahead);
@@ -116,8 +119,8 @@ class ChangedSpecTest {
 
     @Test
     void lateUpdateDoesNotOverwriteANewerOne() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
-        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        one.receive(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
         RegistryCommand late = one.take(Effect.CallMap.class).getFirst().commands().getFirst();
         ChildRecord changed = changed(CHANGED, one.now().toEpochMilli() + 1, one.inMap(CHILD));
         ChildRecord next = changed(RENAMED, one.now().toEpochMilli() + 2, changed);
@@ -126,9 +129,9 @@ class ChangedSpecTest {
 
     @Test
     void updateTimesOutWhenTheMapResponseIsLost() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
-        one.hear(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
-        one.hear(new CoordinatorInput.MapFailed(one.take(Effect.CallMap.class).getFirst().call(), "no answer"));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        one.receive(new CoordinatorInput.Update(5, List.of(CHANGED), List.of(), Duration.ofSeconds(10)));
+        one.receive(new CoordinatorInput.MapFailed(one.take(Effect.CallMap.class).getFirst().call(), "no answer"));
         one.tickAfter(Duration.ofSeconds(10));
         assertThat(one.take(Effect.CompleteUpdate.class).getFirst().result().errors()).singleElement()
             .isInstanceOf(ChildError.TimedOut.class);

@@ -17,15 +17,15 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
-import static io.processhub.internal.coordination.OneMember.ownedBy;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.ownedBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the relocation of children that fail on their owner. */
 class FailedChildRelocatorTest {
 
-    private static final RestartPolicy RELOCATE = OneMember.TWO_RESTARTS
+    private static final RestartPolicy RELOCATE = CoordinatorHarness.TWO_RESTARTS
         .withEscalation(RestartPolicy.Escalation.RELOCATE);
 
     private static final ChildSpec OURS = ownedBy(A, 100, A, B).getFirst();
@@ -42,31 +42,31 @@ class FailedChildRelocatorTest {
     }
 
     /** Fail the child until it exceeds its restart limit. */
-    private static void failTooOften(OneMember one, ChildSpec spec) {
-        one.hear(new CoordinatorInput.ChildUp(spec.key(), 10, 1));
+    private static void failTooOften(CoordinatorHarness one, ChildSpec spec) {
+        one.receive(new CoordinatorInput.ChildUp(spec.key(), 10, 1));
         for (int incarnation = 1; incarnation <= 3; incarnation++) {
             one.fails(spec, 10, incarnation);
-            one.answerMap();
+            one.completeMapCalls();
             one.tickAfter(Duration.ofMillis(200));
-            one.answerMap();
+            one.completeMapCalls();
         }
     }
 
-    private static List<ProcessHubEvent> parked(OneMember one) {
-        return one.take(Effect.Tell.class)
+    private static List<ProcessHubEvent> parked(CoordinatorHarness one) {
+        return one.take(Effect.PublishEvent.class)
             .stream()
-            .map(Effect.Tell::event)
+            .map(Effect.PublishEvent::event)
             .filter(ProcessHubEvent.ChildParked.class::isInstance)
             .toList();
     }
 
     @Test
     void migratedChildThatFailsToStartIsRelocatedToTheNextOwner() {
-        OneMember one = OneMember.withB();
-        one.learns(given(OURS, A));
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receiveRecord(given(OURS, A));
         one.fails(OURS, 10, 1);
         assertThat(one.sent(B, Message.MoveChild.class)).containsExactly(new Message.MoveChild(OURS.key(), 10, B.id()));
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.claimInMap(OURS)).isEqualTo(new Claim(B.id(), 11, Role.ACTIVE, Claim.State.RUNNING, 1, null));
         assertThat(one.localChildren()).isZero();
     }
@@ -76,57 +76,57 @@ class FailedChildRelocatorTest {
      */
     @Test
     void childParkedElsewhereIsStartedWhenItMigratesHere() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         Claim parked = given(OURS, A).claims().getFirst().with(Claim.State.FAILED, 1, "child type: work");
-        one.learns(new ChildRecord(OURS, 10, 2, List.of(parked), 7, 0));
+        one.receiveRecord(new ChildRecord(OURS, 10, 2, List.of(parked), 7, 0));
         assertThat(one.take(Effect.StartChild.class)).extracting(Effect.StartChild::spec).containsExactly(OURS);
-        one.hear(new CoordinatorInput.ChildUp(OURS.key(), 10, 1));
-        one.answerMap();
+        one.receive(new CoordinatorInput.ChildUp(OURS.key(), 10, 1));
+        one.completeMapCalls();
         assertThat(one.claimInMap(OURS).state()).isEqualTo(Claim.State.RUNNING);
     }
 
     @Test
     void pinnedChildIsRestartedLocally() {
-        OneMember one = OneMember.withB();
-        one.hear(new Message.MoveChild(THEIRS.key(), 9, A.id()));
-        one.learns(given(THEIRS, A));
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receive(new Message.MoveChild(THEIRS.key(), 9, A.id()));
+        one.receiveRecord(given(THEIRS, A));
         one.take(Effect.StartChild.class);
         for (int incarnation = 1; incarnation <= 2; incarnation++) {
             one.fails(THEIRS, 10, incarnation);
             one.tickAfter(Duration.ZERO);
-            one.answerMap();
+            one.completeMapCalls();
             one.tickAfter(Duration.ofMillis(200));
             assertThat(one.take(Effect.StartChild.class)).hasSize(1);
-            one.answerMap();
+            one.completeMapCalls();
         }
         assertThat(one.claimInMap(THEIRS).member()).isEqualTo(A.id());
     }
 
     @Test
     void takenOverChildIsRestartedLocally() {
-        Member c = OneMember.member("c");
-        OneMember one = OneMember.withB();
-        one.hear(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), c.node())));
-        one.hear(new Message.Hello(c, true, false, false, false));
+        Member c = CoordinatorHarness.member("c");
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receive(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), c.node())));
+        one.receive(new Message.Hello(c, true, false, false, false));
         ChildSpec spec = ownedBy(A, 100, A, c).stream()
             .filter(ownedBy(B, 100, A, B, c)::contains)
             .findFirst()
             .orElseThrow();
-        one.learns(given(spec, B));
-        one.hear(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), c.node())));
-        one.answerMap();
+        one.receiveRecord(given(spec, B));
+        one.receive(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), c.node())));
+        one.completeMapCalls();
         assertThat(one.take(Effect.StartChild.class)).hasSize(1);
         one.fails(spec, 11, 1);
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.claimInMap(spec))
             .isEqualTo(new Claim(A.id(), 11, Role.ACTIVE, Claim.State.RESTARTING, 1, "boom"));
     }
 
     @Test
     void childThatExceedsItsRestartLimitIsRelocatedIfItsPolicyAllows() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         ChildSpec spec = OURS.restart(RELOCATE);
-        one.learns(given(spec, A));
+        one.receiveRecord(given(spec, A));
         failTooOften(one, spec);
         assertThat(one.claimInMap(spec).member()).isEqualTo(B.id());
         assertThat(one.claimInMap(spec).state()).isEqualTo(Claim.State.RUNNING);
@@ -135,16 +135,16 @@ class FailedChildRelocatorTest {
 
     @Test
     void childIsParkedIfItIsPinnedOrThereIsNoOtherMember() {
-        OneMember guest = OneMember.withB();
+        CoordinatorHarness guest = CoordinatorHarness.withB();
         ChildSpec theirs = THEIRS.restart(RELOCATE);
-        guest.hear(new Message.MoveChild(theirs.key(), 9, A.id()));
-        guest.learns(given(theirs, A));
+        guest.receive(new Message.MoveChild(theirs.key(), 9, A.id()));
+        guest.receiveRecord(given(theirs, A));
         failTooOften(guest, theirs);
         assertThat(guest.claimInMap(theirs).state()).isEqualTo(Claim.State.FAILED);
         assertThat(parked(guest)).hasSize(1);
-        OneMember alone = OneMember.alone();
+        CoordinatorHarness alone = CoordinatorHarness.alone();
         ChildSpec ours = OURS.restart(RELOCATE);
-        alone.learns(given(ours, A));
+        alone.receiveRecord(given(ours, A));
         failTooOften(alone, ours);
         assertThat(alone.claimInMap(ours).state()).isEqualTo(Claim.State.FAILED);
         assertThat(parked(alone)).hasSize(1);
@@ -152,10 +152,10 @@ class FailedChildRelocatorTest {
 
     @Test
     void standbyIsPromotedWhenTheActiveReplicaExceedsItsRestartLimit() {
-        OneMember one = OneMember.withB(
+        CoordinatorHarness one = CoordinatorHarness.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         ChildSpec spec = OURS.restart(RELOCATE);
-        one.learns(given(spec, A, B));
+        one.receiveRecord(given(spec, A, B));
         failTooOften(one, spec);
         assertThat(one.inMap(spec).active())
             .hasValueSatisfying((claim) -> assertThat(claim.member()).isEqualTo(B.id()));
@@ -169,23 +169,23 @@ class FailedChildRelocatorTest {
      */
     @Test
     void childIsParkedWhenItAlsoFailsOnTheStandbyAndReturns() {
-        OneMember one = OneMember.withB(
+        CoordinatorHarness one = CoordinatorHarness.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         ChildSpec spec = OURS.restart(RELOCATE);
-        one.learns(given(spec, A, B));
+        one.receiveRecord(given(spec, A, B));
         failTooOften(one, spec);
-        one.answerMap();
+        one.completeMapCalls();
         long standby = Objects.requireNonNull(one.inMap(spec).claimOf(A.id())).epoch();
-        one.hear(new CoordinatorInput.ChildUp(spec.key(), standby, 1));
-        one.learns(new ChildRecord(spec, standby + 2, 2,
+        one.receive(new CoordinatorInput.ChildUp(spec.key(), standby, 1));
+        one.receiveRecord(new ChildRecord(spec, standby + 2, 2,
                 List.of(new Claim(A.id(), standby + 1, Role.ACTIVE, Claim.State.RUNNING, 1, null),
                         new Claim(B.id(), standby + 2, Role.PASSIVE, Claim.State.RUNNING, 1, null)),
                 7, 0));
         for (int incarnation = 1; incarnation <= 3; incarnation++) {
             one.fails(spec, (incarnation == 1) ? standby : standby + 1, incarnation);
-            one.answerMap();
+            one.completeMapCalls();
             one.tickAfter(Duration.ofMillis(200));
-            one.answerMap();
+            one.completeMapCalls();
         }
         assertThat(one.inMap(spec).active()).hasValueSatisfying((claim) -> {
             assertThat(claim.member()).isEqualTo(A.id());

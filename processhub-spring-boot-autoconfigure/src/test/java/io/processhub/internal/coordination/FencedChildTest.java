@@ -12,16 +12,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests children that are fenced although no other member has claimed them. */
 class FencedChildTest {
 
-    private static final ChildKey KEY = OneMember.spec(0).key();
+    private static final ChildKey KEY = CoordinatorHarness.spec(0).key();
 
-    private final OneMember one = OneMember.running(OneMember.alone(), 1);
+    private final CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
 
     @Test
     void fencedChildIsRestartedUnderTheSameClaim() {
-        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
+        this.one.receive(new CoordinatorInput.ChildFenced(KEY, 10, 1));
         assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
         assertThat(this.one.take(Effect.StartChild.class)).as("before the old incarnation has exited").isEmpty();
-        this.one.hear(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
+        this.one.receive(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()
             .extracting(Effect.StartChild::claim)
             .returns(10L, Claim::epoch)
@@ -30,10 +30,10 @@ class FencedChildTest {
 
     @Test
     void fencedChildThatExitsByItselfIsRestartedOnlyOnce() {
-        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1),
+        this.one.receive(new CoordinatorInput.ChildFenced(KEY, 10, 1),
                 new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
-        this.one.hear(new CoordinatorInput.ChildFenced(KEY, 10, 1));
+        this.one.receive(new CoordinatorInput.ChildFenced(KEY, 10, 1));
         assertThat(this.one.take(Effect.StopChild.class)).as("stops after a stale notification")
             .allSatisfy((stop) -> assertThat(stop.incarnation()).isEqualTo(1));
     }

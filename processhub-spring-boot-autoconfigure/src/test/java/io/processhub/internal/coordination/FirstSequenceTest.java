@@ -19,7 +19,7 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

@@ -18,12 +18,12 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
-import static io.processhub.internal.coordination.OneMember.keys;
-import static io.processhub.internal.coordination.OneMember.ownedBy;
-import static io.processhub.internal.coordination.OneMember.spec;
-import static io.processhub.internal.coordination.OneMember.specs;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.keys;
+import static io.processhub.internal.coordination.CoordinatorHarness.ownedBy;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
+import static io.processhub.internal.coordination.CoordinatorHarness.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -42,8 +42,8 @@ class HubCoordinatorCallsTest {
 
     @Test
     void aStartGoesToEachOwnerInOneMessage() {
-        OneMember one = OneMember.withB();
-        one.hear(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
         assertThat(one.sent(B, Message.StartChildren.class))
             .containsExactly(new Message.StartChildren(A.node(), 1, ownedBy(B, 1000, A, B), 0));
         assertThat(one.sent(A, Message.StartChildren.class))
@@ -53,15 +53,16 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startCompletesInRequestOrderOnceAllOwnersHaveResponded() {
-        OneMember one = OneMember.withB();
-        one.hear(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT));
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receive(new CoordinatorInput.Start(1, specs(100), List.of(), true, TIMEOUT));
         one.deliverOwn();
-        one.answerMap();
+        one.completeMapCalls();
         one.deliverOwn();
         assertThat(one.take(Effect.CompleteStart.class)).as("b has not responded").isEmpty();
         Claim claim = new Claim(B.id(), 20, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         List<ChildKey> ofB = keys(ownedBy(B, 100, A, B));
-        one.hear(new Message.StartAnswer(1, ofB.stream().collect(Collectors.toMap((k) -> k, (k) -> claim)), List.of()));
+        one.receive(new Message.StartResponse(1, ofB.stream().collect(Collectors.toMap((k) -> k, (k) -> claim)),
+                List.of()));
         StartResult result = one.take(Effect.CompleteStart.class).getFirst().result();
         assertThat(result.errors()).isEmpty();
         assertThat(result.started().keySet()).containsExactlyElementsOf(keys(specs(100)));
@@ -71,9 +72,9 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startForAnotherOwnerIsForwardedInOneMessage() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
-        one.hear(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
         assertThat(one.sent(B, Message.StartChildren.class))
             .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true));
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
@@ -81,13 +82,13 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startTakesOverAChildWhoseFirstOwnerDiedRightAfterCreatingIt() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         ChildSpec child = ownedBy(A, 10, A, B).getFirst();
         one.inMap(new ChildRecord(child, 10, 2, List.of(), 5, 0));
-        one.hear(new Message.StartChildren(B.node(), 5, List.of(child), 0));
-        one.answerMap();
-        one.answerMap();
-        assertThat(one.sent(B, Message.StartAnswer.class)).singleElement().satisfies((answer) -> {
+        one.receive(new Message.StartChildren(B.node(), 5, List.of(child), 0));
+        one.completeMapCalls();
+        one.completeMapCalls();
+        assertThat(one.sent(B, Message.StartResponse.class)).singleElement().satisfies((answer) -> {
             assertThat(answer.errors()).isEmpty();
             assertThat(answer.started()).containsExactly(Map.entry(child.key(), one.claimInMap(child)));
         });
@@ -95,26 +96,26 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startIsHandledLocallyAfterTooManyForwards() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 10, A, B);
-        one.hear(new Message.StartChildren("node-z", 5, ofB, 3));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 3));
         assertThat(one.sent(B, Message.StartChildren.class)).isEmpty();
         assertThat(one.take(Effect.CallMap.class)).hasSize(1);
     }
 
     @Test
     void thousandStartsNeedOneMapCallAndOneResponse() {
-        OneMember one = OneMember.alone();
-        one.all();
-        one.hear(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.takeAll();
+        one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
         one.deliverOwn();
-        assertThat(one.answerMap()).hasSize(1);
+        assertThat(one.completeMapCalls()).hasSize(1);
         List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
         assertThat(starts).hasSize(1000);
-        assertThat(one.sent(A, Message.StartAnswer.class)).hasSize(1);
+        assertThat(one.sent(A, Message.StartResponse.class)).hasSize(1);
         one.deliverOwn();
         assertThat(one.take(Effect.CompleteStart.class)).hasSize(1);
-        one.hear(starts.stream()
+        one.receive(starts.stream()
             .map((start) -> new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), 1))
             .toArray(CoordinatorInput[]::new));
         one.tickAfter(Duration.ofSeconds(2));
@@ -123,17 +124,17 @@ class HubCoordinatorCallsTest {
 
     @Test
     void manyStartsGoInBatches() {
-        OneMember one = OneMember.alone();
-        one.hear(new CoordinatorInput.Start(1, specs(12_000), List.of(), true, TIMEOUT));
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.receive(new CoordinatorInput.Start(1, specs(12_000), List.of(), true, TIMEOUT));
         one.deliverOwn();
         int calls = 0;
         int commands = 0;
         while (commands < 12_000) {
-            List<Effect.CallMap> made = one.answerMap();
+            List<Effect.CallMap> made = one.completeMapCalls();
             assertThat(made).isNotEmpty();
             calls += made.size();
             commands += made.stream().mapToInt((call) -> call.commands().size()).sum();
-            one.hear(new CoordinatorInput.Tick());
+            one.receive(new CoordinatorInput.Tick());
         }
         assertThat(calls).isEqualTo(3);
         assertThat(one.localChildren()).isEqualTo(12_000);
@@ -141,9 +142,9 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startTimeoutReportsAnErrorPerChildThatNamesTheMember() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 20, A, B);
-        one.hear(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT));
+        one.receive(new CoordinatorInput.Start(1, ofB, List.of(), true, TIMEOUT));
         one.tickAfter(TIMEOUT);
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().errors()).containsExactlyElementsOf(keys(ofB).stream()
@@ -151,11 +152,11 @@ class HubCoordinatorCallsTest {
                 .toList()));
     }
 
-    private static OneMember withTwoReplicas() {
-        OneMember one = OneMember.withB(
+    private static CoordinatorHarness withTwoReplicas() {
+        CoordinatorHarness one = CoordinatorHarness.withB(
                 new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
-        one.hear(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT));
-        one.hear(new Message.StartAnswer(1, Map.of(CHILD.key(), FIRST), List.of()));
+        one.receive(new CoordinatorInput.Start(1, List.of(CHILD), List.of(), true, TIMEOUT));
+        one.receive(new Message.StartResponse(1, Map.of(CHILD.key(), FIRST), List.of()));
         assertThat(one.take(Effect.CompleteStart.class)).as("the second replica is pending").isEmpty();
         return one;
     }
@@ -163,7 +164,7 @@ class HubCoordinatorCallsTest {
     /**
      * Return the claim as a start result reports it, before bean creation has completed.
      */
-    private static Claim told(Claim claim) {
+    private static Claim asReported(Claim claim) {
         return claim.with(Claim.State.STARTING, claim.incarnation(), claim.error());
     }
 
@@ -173,45 +174,45 @@ class HubCoordinatorCallsTest {
 
     @Test
     void startResultListsAllReplicas() {
-        OneMember one = withTwoReplicas();
-        one.hear(new Message.Rows(List.of(row(0, FIRST, SECOND))));
+        CoordinatorHarness one = withTwoReplicas();
+        one.receive(new Message.Records(List.of(row(0, FIRST, SECOND))));
         assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
-            .containsExactly(
-                    new StartResult(Map.of(CHILD.key(), List.of(told(FIRST), told(SECOND))), List.of(), false));
+            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(asReported(FIRST), asReported(SECOND))),
+                    List.of(), false));
     }
 
     @Test
     void missingReplicaTimesOutWithAnErrorThatNamesItsMember() {
-        OneMember one = withTwoReplicas();
+        CoordinatorHarness one = withTwoReplicas();
         one.tickAfter(TIMEOUT);
         ChildError late = new ChildError.TimedOut(CHILD.key(), A.id().value());
         assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
-            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(told(FIRST))), List.of(late), false));
+            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(asReported(FIRST))), List.of(late), false));
     }
 
     @Test
     void startDoesNotWaitForReplicasOfAStoppedChild() {
-        OneMember one = withTwoReplicas();
-        one.hear(new Message.Rows(List.of(row(5, FIRST))));
+        CoordinatorHarness one = withTwoReplicas();
+        one.receive(new Message.Records(List.of(row(5, FIRST))));
         assertThat(one.take(Effect.CompleteStart.class)).extracting(Effect.CompleteStart::result)
-            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(told(FIRST))), List.of(), false));
+            .containsExactly(new StartResult(Map.of(CHILD.key(), List.of(asReported(FIRST))), List.of(), false));
     }
 
     @Test
     void startReadsReplicasFromTheMapWhenTheUpdateWasLost() {
-        OneMember one = withTwoReplicas();
+        CoordinatorHarness one = withTwoReplicas();
         one.inMap(row(0, FIRST, SECOND));
         one.tickAfter(TIMEOUT.dividedBy(2));
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().started().get(CHILD.key()))
-                .containsExactly(told(FIRST), told(SECOND)));
+                .containsExactly(asReported(FIRST), asReported(SECOND)));
     }
 
     @Test
     void existingChildFailsTheWholeStart() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
-        one.hear(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        one.receive(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().errors())
                 .containsExactly(new ChildError.AlreadyExists(CHILD.key(), one.inMap(CHILD).claims())));
@@ -220,12 +221,12 @@ class HubCoordinatorCallsTest {
 
     @Test
     void stopCompletesWhenTheChildHasExited() {
-        OneMember one = OneMember.running(OneMember.alone(), 2);
-        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT));
-        one.answerMap();
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 2);
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key(), ChildKey.of("nobody")), TIMEOUT));
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStop.class)).as("it still runs").isEmpty();
         assertThat(one.endStopped()).extracting(Effect.StopChild::key).containsExactly(CHILD.key());
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStop.class)).singleElement().satisfies((complete) -> {
             assertThat(complete.result().stopped()).isEqualTo(Map.of(CHILD.key(), List.of(A.id())));
             assertThat(complete.result().errors()).containsExactly(new ChildError.NotFound(ChildKey.of("nobody")));
@@ -236,11 +237,11 @@ class HubCoordinatorCallsTest {
 
     @Test
     void stopWaitsForTheGracePeriodThenTimesOutNamingTheHolder() {
-        OneMember one = OneMember.alone();
+        CoordinatorHarness one = CoordinatorHarness.alone();
         Claim claim = new Claim(A.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null);
-        one.learns(new ChildRecord(CHILD.shutdown(Duration.ofMinutes(1)), 10, 1, List.of(claim), 7, 0));
-        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
-        one.answerMap();
+        one.receiveRecord(new ChildRecord(CHILD.shutdown(Duration.ofMinutes(1)), 10, 1, List.of(claim), 7, 0));
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.completeMapCalls();
         one.tickAfter(Duration.ofMinutes(1));
         assertThat(one.take(Effect.CompleteStop.class)).isEmpty();
         one.tickAfter(TIMEOUT);
@@ -251,12 +252,12 @@ class HubCoordinatorCallsTest {
 
     @Test
     void aStopWinsOverARestartThatIsDue() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.fails(CHILD, 10, 1);
-        one.answerMap();
-        one.hear(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
-        one.answerMap();
-        one.answerMap();
+        one.completeMapCalls();
+        one.receive(new CoordinatorInput.Stop(1, List.of(CHILD.key()), TIMEOUT));
+        one.completeMapCalls();
+        one.completeMapCalls();
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
         assertThat(one.take(Effect.CompleteStop.class)).hasSize(1);

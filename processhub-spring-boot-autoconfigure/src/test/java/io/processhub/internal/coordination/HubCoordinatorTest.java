@@ -22,12 +22,12 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
-import static io.processhub.internal.coordination.OneMember.keys;
-import static io.processhub.internal.coordination.OneMember.ownedBy;
-import static io.processhub.internal.coordination.OneMember.spec;
-import static io.processhub.internal.coordination.OneMember.specs;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.keys;
+import static io.processhub.internal.coordination.CoordinatorHarness.ownedBy;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
+import static io.processhub.internal.coordination.CoordinatorHarness.specs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a single coordinator. The simulation covers the interaction of several. */
@@ -37,7 +37,7 @@ class HubCoordinatorTest {
 
     @Test
     void childrenOfADeadMemberAreClaimedInOneCallBeforeTheyStart() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1000);
         assertThat(one.take(Effect.CallMap.class)).as("b is alive").isEmpty();
         one.nodes(A);
@@ -51,10 +51,10 @@ class HubCoordinatorTest {
 
     @Test
     void takenOverChildrenStartUnderTheNewClaimAndPublishEvents() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1000);
         one.nodes(A);
-        one.answerMap();
+        one.completeMapCalls();
         List<Effect.StartChild> starts = one.take(Effect.StartChild.class);
         assertThat(starts).hasSize(1000).allSatisfy((start) -> {
             assertThat(start.claim().member()).isEqualTo(A.id());
@@ -63,7 +63,7 @@ class HubCoordinatorTest {
         assertThat(events(one, ProcessHubEvent.ChildTakenOver.class)).hasSize(1000);
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(1));
-        assertThat(one.take(Effect.Note.class)).singleElement()
+        assertThat(one.take(Effect.LogInfo.class)).singleElement()
             .satisfies((note) -> assertThat(note.what())
                 .startsWith("Children moved from b#boot (lost) to a#boot: 1000 [child-")
                 .endsWith("] and more"));
@@ -71,45 +71,45 @@ class HubCoordinatorTest {
 
     @Test
     void clusterSizeResetHasNoEffectWithoutAQuorumStrategy() {
-        OneMember one = OneMember.withB();
-        one.hear(new CoordinatorInput.ResetClusterSize(1));
-        assertThat(one.all()).isEmpty();
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.receive(new CoordinatorInput.ResetClusterSize(1));
+        assertThat(one.takeAll()).isEmpty();
     }
 
     @Test
     void takeoverIsPublishedOnceEvenIfTheMapResponseIsLost() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1);
         one.nodes(A);
         Effect.CallMap call = one.take(Effect.CallMap.class).getFirst();
-        one.learns(Objects.requireNonNull(call.commands().getFirst().apply(one.inMap(CHILD))));
-        one.hear(new CoordinatorInput.MapFailed(call.call(), "it took too long"));
+        one.receiveRecord(Objects.requireNonNull(call.commands().getFirst().apply(one.inMap(CHILD))));
+        one.receive(new CoordinatorInput.MapFailed(call.call(), "it took too long"));
         assertThat(events(one, ProcessHubEvent.ChildTakenOver.class))
             .containsExactly(new ProcessHubEvent.ChildTakenOver(CHILD.key(), 11));
     }
 
     @Test
     void aTakeoverThatAnotherMemberHasWonStartsNothing() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1);
         one.nodes(A);
         Effect.CallMap call = one.take(Effect.CallMap.class).getFirst();
-        Member winner = OneMember.member("c");
+        Member winner = CoordinatorHarness.member("c");
         ChildRecord row = new RegistryCommand.Take(CHILD.key(), 10, Set.of(B.id()), winner.id(), Role.ACTIVE, 1, 0)
             .apply(one.inMap(CHILD));
         List<ChildRecord> rows = (row == null) ? List.of() : List.of(row);
-        one.hear(new CoordinatorInput.MapAnswered(call.call(), new ArrayList<>(rows)));
+        one.receive(new CoordinatorInput.MapResponse(call.call(), new ArrayList<>(rows)));
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
         assertThat(one.localChildren()).isZero();
     }
 
     @Test
     void failedMapCallIsRetriedAfterTheRetryDelay() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 10);
         one.nodes(A);
         Effect.CallMap call = one.take(Effect.CallMap.class).getFirst();
-        one.hear(new CoordinatorInput.MapFailed(call.call(), "no answer"));
+        one.receive(new CoordinatorInput.MapFailed(call.call(), "no answer"));
         one.tickAfter(HubSettings.RETRY_DELAY.minusNanos(1));
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
         one.tickAfter(Duration.ofNanos(1));
@@ -119,7 +119,7 @@ class HubCoordinatorTest {
 
     @Test
     void joinMovesTheNewMembersShareAndNothingRunsTwice() {
-        OneMember one = OneMember.running(OneMember.alone(), 1000);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1000);
         List<ChildKey> share = keys(ownedBy(B, 1000, A, B));
         one.join(B);
         assertThat(one.take(Effect.CallMap.class)).as("no claim is transferred while its child runs").isEmpty();
@@ -129,22 +129,22 @@ class HubCoordinatorTest {
             .isEqualTo(new RegistryCommand.Transfer(command.key(), A.id(), 10, B.id(), 11)));
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
         assertThat(one.localChildren()).isEqualTo(1000 - share.size());
-        assertThat(one.sent(B, Message.Rows.class)).flatExtracting(Message.Rows::rows).hasSize(share.size());
-        assertThat(share).allSatisfy((key) -> assertThat(one.view().row(key)).isNotNull()
+        assertThat(one.sent(B, Message.Records.class)).flatExtracting(Message.Records::records).hasSize(share.size());
+        assertThat(share).allSatisfy((key) -> assertThat(one.view().get(key)).isNotNull()
             .satisfies((row) -> assertThat(row.claims()).extracting(Claim::member).containsExactly(B.id())));
     }
 
     @Test
     void aMoveWhoseTargetDiesWhileTheChildStopsLeavesItHere() {
-        OneMember one = OneMember.running(OneMember.alone(), 100);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 100);
         one.join(B);
         one.nodes(A);
-        one.all()
+        one.takeAll()
             .stream()
             .filter(Effect.StopChild.class::isInstance)
             .map(Effect.StopChild.class::cast)
-            .forEach((stop) -> one.hear(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(), stop.incarnation(),
-                    new ExitReason.Stopped())));
+            .forEach((stop) -> one.receive(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(),
+                    stop.incarnation(), new ExitReason.Stopped())));
         assertThat(one.take(Effect.StartChild.class)).singleElement()
             .satisfies((start) -> assertThat(start.claim().incarnation()).isEqualTo(2));
         assertThat(one.localChildren()).isEqualTo(100);
@@ -152,10 +152,10 @@ class HubCoordinatorTest {
 
     @Test
     void failedChildIsRestartedWithIncreasingBackoff() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.fails(CHILD, 10, 1);
         assertThat(one.nextTick()).isBeforeOrEqualTo(one.now().plusMillis(100));
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.claimInMap(CHILD)).isEqualTo(claim(Claim.State.RESTARTING, 1));
         one.tickAfter(Duration.ofMillis(99));
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
@@ -164,7 +164,7 @@ class HubCoordinatorTest {
             .containsExactly(claim(Claim.State.RUNNING, 2));
         assertThat(events(one, ProcessHubEvent.ChildRestarted.class))
             .containsExactly(new ProcessHubEvent.ChildRestarted(CHILD.key(), 10, 2));
-        one.answerMap();
+        one.completeMapCalls();
         one.fails(CHILD, 10, 2);
         one.tickAfter(Duration.ofMillis(199));
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
@@ -174,18 +174,18 @@ class HubCoordinatorTest {
 
     @Test
     void aChildThatFailsTooOftenIsParkedWithItsError() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         for (int incarnation = 1; incarnation <= 3; incarnation++) {
             one.fails(CHILD, 10, incarnation);
-            one.answerMap();
+            one.completeMapCalls();
             one.tickAfter(Duration.ofMillis(200));
-            one.answerMap();
+            one.completeMapCalls();
         }
         String error = "parked after 2 restarts within PT4S: boom";
         assertThat(one.claimInMap(CHILD)).isEqualTo(new Claim(A.id(), 10, Role.ACTIVE, Claim.State.FAILED, 3, error));
         assertThat(events(one, ProcessHubEvent.ChildParked.class))
             .containsExactly(new ProcessHubEvent.ChildParked(CHILD.key(), 10, error));
-        one.all();
+        one.takeAll();
         one.tickAfter(Duration.ofHours(1));
         assertThat(one.take(Effect.StartChild.class)).as("a parked child is not restarted").isEmpty();
         assertThat(one.view().find(CHILD.key())).as("a parked child stays in the view").isPresent();
@@ -193,12 +193,12 @@ class HubCoordinatorTest {
 
     @Test
     void requestedIncarnationStaysInTheMapUntilItRuns() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         for (int incarnation = 2; incarnation <= 4; incarnation++) {
-            one.hear(new CoordinatorInput.Restart(CHILD.key(), A.id(), 10));
-            one.answerMap();
+            one.receive(new CoordinatorInput.Restart(CHILD.key(), A.id(), 10));
+            one.completeMapCalls();
             assertThat(one.claimInMap(CHILD).incarnation()).isEqualTo(incarnation);
-            assertThat(one.answerMap()).as("the request is not reverted").isEmpty();
+            assertThat(one.completeMapCalls()).as("the request is not reverted").isEmpty();
             one.endStopped();
             assertThat(one.take(Effect.StartChild.class)).extracting((start) -> start.claim().incarnation())
                 .containsExactly(incarnation);
@@ -207,28 +207,28 @@ class HubCoordinatorTest {
 
     @Test
     void lateNotificationsFromAnOldIncarnationAreIgnored() {
-        OneMember one = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.fails(CHILD, 10, 1);
-        one.answerMap();
+        one.completeMapCalls();
         one.tickAfter(Duration.ofMillis(100));
-        one.answerMap();
-        one.all();
+        one.completeMapCalls();
+        one.takeAll();
         one.fails(CHILD, 10, 1);
         one.fails(CHILD, 9, 2);
-        one.hear(new CoordinatorInput.ChildStuck(CHILD.key(), 10, 1, "stack"));
-        assertThat(one.all()).isEmpty();
+        one.receive(new CoordinatorInput.ChildStuck(CHILD.key(), 10, 1, "stack"));
+        assertThat(one.takeAll()).isEmpty();
     }
 
     @Test
     void aDrainEndsWhenEverythingIsHandedOver() {
-        OneMember one = OneMember.running(OneMember.withB(), 500);
-        one.hear(new CoordinatorInput.Drain());
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(), 500);
+        one.receive(new CoordinatorInput.Drain());
         assertThat(one.sent(B, Message.Hello.class)).singleElement()
             .satisfies((hello) -> assertThat(hello.member().isUp()).isFalse());
         assertThat(one.take(Effect.Drained.class)).isEmpty();
         assertThat(one.endStopped()).hasSize(500);
         assertThat(one.take(Effect.Drained.class)).as("the claims are still held").isEmpty();
-        assertThat(one.answerMap()).hasSize(1);
+        assertThat(one.completeMapCalls()).hasSize(1);
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
         assertThat(one.sent(B, Message.Goodbye.class)).containsExactly(new Message.Goodbye(A.id()));
         assertThat(one.view().list(B.id(), "", Integer.MAX_VALUE)).hasSize(one.view().size());
@@ -237,19 +237,19 @@ class HubCoordinatorTest {
 
     @Test
     void drainCompletesDespiteAStuckChildButTheMemberLeavesOnlyAfterItExits() {
-        OneMember one = OneMember.running(OneMember.withB(), 1);
-        one.hear(new CoordinatorInput.Drain());
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(), 1);
+        one.receive(new CoordinatorInput.Drain());
         Effect.StopChild stop = one.take(Effect.StopChild.class).getFirst();
         assertThat(one.take(Effect.Drained.class)).as("the child may still exit in time").isEmpty();
-        one.hear(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
-        one.answerMap();
+        one.receive(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
+        one.completeMapCalls();
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
         assertThat(one.claimInMap(CHILD).state()).isEqualTo(Claim.State.STUCK);
         one.tickAfter(Duration.ofHours(1));
         assertThat(one.sent(B, Message.Goodbye.class)).as("others would take the child").isEmpty();
-        one.hear(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(), stop.incarnation(),
+        one.receive(new CoordinatorInput.ChildExited(stop.key(), stop.epoch(), stop.incarnation(),
                 new ExitReason.Stopped()));
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.claimInMap(CHILD).member()).isEqualTo(B.id());
         assertThat(one.sent(B, Message.Goodbye.class)).containsExactly(new Message.Goodbye(A.id()));
         assertThat(one.take(Effect.Drained.class)).as("the drain is reported only once").isEmpty();
@@ -258,33 +258,32 @@ class HubCoordinatorTest {
 
     @Test
     void aDrainOfTheLastMemberFreesTheClaims() {
-        OneMember one = OneMember.running(OneMember.alone(), 10);
-        one.hear(new CoordinatorInput.Drain());
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 10);
+        one.receive(new CoordinatorInput.Drain());
         one.endStopped();
-        assertThat(one.answerMap().getFirst().commands()).hasSize(10)
+        assertThat(one.completeMapCalls().getFirst().commands()).hasSize(10)
             .contains(new RegistryCommand.Transfer(CHILD.key(), A.id(), 10, null, 0));
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
     }
 
     @Test
     void aMemberThatFellOutOfTheClusterStopsItsChildrenAndDoesNothingMore() {
-        OneMember one = OneMember.running(OneMember.alone(), 10);
-        one.hear(new CoordinatorInput.Lost("merged away"));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 10);
+        one.receive(new CoordinatorInput.Lost("merged away"));
         assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key)
             .containsExactlyInAnyOrderElementsOf(keys(specs(10)));
-        assertThat(one.all()).as("no handovers and no messages")
-            .containsExactly(new Effect.Drained());
+        assertThat(one.takeAll()).as("no handovers and no messages").containsExactly(new Effect.Drained());
         assertThat(one.nextTick()).isEqualTo(Instant.MAX);
-        one.hear(new CoordinatorInput.ChildExited(CHILD.key(), 10, 1, new ExitReason.Stopped()));
+        one.receive(new CoordinatorInput.ChildExited(CHILD.key(), 10, 1, new ExitReason.Stopped()));
         one.tickAfter(Duration.ofHours(1));
-        assertThat(one.all()).isEmpty();
+        assertThat(one.takeAll()).isEmpty();
         assertThat(one.localChildren()).isEqualTo(9);
     }
 
     @Test
     void recordLostByTheMapIsRestoredFromTheView() {
-        OneMember one = OneMember.running(OneMember.alone(), 3);
-        one.hear(new CoordinatorInput.Scanned(List.of(), keys(specs(3)), List.of()));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 3);
+        one.receive(new CoordinatorInput.Scanned(List.of(), keys(specs(3)), List.of()));
         assertThat(one.take(Effect.CallMap.class)).singleElement()
             .satisfies((call) -> assertThat(call.commands()).hasSize(3)
                 .allSatisfy((command) -> assertThat(command).isInstanceOf(RegistryCommand.Restore.class)));
@@ -292,23 +291,23 @@ class HubCoordinatorTest {
 
     @Test
     void registryEventsArePublishedOnlyIfThereIsAListener() {
-        OneMember one = OneMember.alone();
+        CoordinatorHarness one = CoordinatorHarness.alone();
         one.runsOn(A, 3);
-        one.hear(tombstones(one, 3));
+        one.receive(tombstones(one, 3));
         List<ProcessHubEvent> told = events(one, ProcessHubEvent.class);
         assertThat(told).hasAtLeastOneElementOfType(ProcessHubEvent.RegistryInserted.class)
             .hasAtLeastOneElementOfType(ProcessHubEvent.RegistryRemoved.class);
-        OneMember unheard = OneMember.unheard();
+        CoordinatorHarness unheard = CoordinatorHarness.withoutListeners();
         unheard.runsOn(A, 3);
-        unheard.hear(tombstones(unheard, 3));
+        unheard.receive(tombstones(unheard, 3));
         assertThat(events(unheard, ProcessHubEvent.class)).doesNotHaveAnyElementsOfTypes(
                 ProcessHubEvent.RegistryInserted.class, ProcessHubEvent.RegistryRemoved.class);
         assertThat(unheard.view().size()).isZero();
     }
 
-    private static Message tombstones(OneMember one, int children) {
+    private static Message tombstones(CoordinatorHarness one, int children) {
         long now = one.now().toEpochMilli();
-        return new Message.Rows(
+        return new Message.Records(
                 specs(children).stream().map((spec) -> new ChildRecord(spec, 10, 2, List.of(), 7, now)).toList());
     }
 
@@ -317,10 +316,10 @@ class HubCoordinatorTest {
         return new Claim(A.id(), 10, Role.ACTIVE, state, incarnation, error);
     }
 
-    private static <E extends ProcessHubEvent> List<E> events(OneMember one, Class<E> kind) {
-        return one.take(Effect.Tell.class)
+    private static <E extends ProcessHubEvent> List<E> events(CoordinatorHarness one, Class<E> kind) {
+        return one.take(Effect.PublishEvent.class)
             .stream()
-            .map(Effect.Tell::event)
+            .map(Effect.PublishEvent::event)
             .filter(kind::isInstance)
             .map(kind::cast)
             .toList();

@@ -16,18 +16,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests starts that take effect after they were reported as timed out. */
 class LateStartsTest {
 
-    private static final ChildSpec CHILD = OneMember.spec(0);
+    private static final ChildSpec CHILD = CoordinatorHarness.spec(0);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final OneMember one = OneMember.alone();
+    private final CoordinatorHarness one = CoordinatorHarness.alone();
 
     /**
      * Request a start. The message to the owner stays in flight until the test delivers
      * it.
      */
     private void start(long request) {
-        this.one.hear(new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT));
+        this.one.receive(new CoordinatorInput.Start(request, List.of(CHILD), List.of(), true, TIMEOUT));
     }
 
     @BeforeEach
@@ -41,19 +41,19 @@ class LateStartsTest {
 
     private void happens() {
         this.one.deliverOwn();
-        assertThat(this.one.answerMap()).as("the child is created").isNotEmpty();
+        assertThat(this.one.completeMapCalls()).as("the child is created").isNotEmpty();
     }
 
     private void assertStays() {
-        this.one.answerMap();
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
-        this.one.tickAfter(LateStarts.OPEN.multipliedBy(3));
-        this.one.answerMap();
+        this.one.tickAfter(LateStarts.GRACE_PERIOD.multipliedBy(3));
+        this.one.completeMapCalls();
         assertThat(this.one.inMap(CHILD).isRemoved()).isFalse();
     }
 
     private void assertIsTakenBack() {
-        this.one.answerMap();
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
         assertThat(this.one.inMap(CHILD).isRemoved()).isTrue();
     }
@@ -66,14 +66,14 @@ class LateStartsTest {
 
     @Test
     void startAfterTheGracePeriodIsRolledBack() {
-        this.one.tickAfter(LateStarts.OPEN);
+        this.one.tickAfter(LateStarts.GRACE_PERIOD);
         happens();
         assertIsTakenBack();
     }
 
     @Test
     void cancelledStartIsRolledBackImmediately() {
-        this.one.hear(new CoordinatorInput.GiveUp(1));
+        this.one.receive(new CoordinatorInput.RollBackStart(1));
         happens();
         assertIsTakenBack();
     }
@@ -82,27 +82,27 @@ class LateStartsTest {
     void startedChildIsStoppedWhenItsStartIsCancelled() {
         happens();
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
-        this.one.hear(new CoordinatorInput.GiveUp(1));
-        this.one.answerMap();
+        this.one.receive(new CoordinatorInput.RollBackStart(1));
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StopChild.class)).hasSize(1);
     }
 
     @Test
     void lateStartIsKeptIfTheChildWasRequestedAgain() {
-        this.one.tickAfter(LateStarts.OPEN);
-        List<Message.StartChildren> late = this.one.sent(OneMember.A, Message.StartChildren.class);
-        this.one.all();
+        this.one.tickAfter(LateStarts.GRACE_PERIOD);
+        List<Message.StartChildren> late = this.one.sent(CoordinatorHarness.A, Message.StartChildren.class);
+        this.one.takeAll();
         start(2);
-        this.one.all();
-        late.forEach(this.one::hear);
-        this.one.answerMap();
+        this.one.takeAll();
+        late.forEach(this.one::receive);
+        this.one.completeMapCalls();
         assertStays();
     }
 
     @Test
     void childStartedByAnotherCallerIsKept() {
-        this.one.tickAfter(LateStarts.OPEN);
-        this.one.runsOn(OneMember.A, 1);
+        this.one.tickAfter(LateStarts.GRACE_PERIOD);
+        this.one.runsOn(CoordinatorHarness.A, 1);
         assertStays();
     }
 

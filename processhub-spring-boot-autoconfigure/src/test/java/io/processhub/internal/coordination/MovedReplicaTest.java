@@ -21,18 +21,18 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests manual moves of replicas. */
 class MovedReplicaTest {
 
-    private static final Member C = OneMember.member("c");
+    private static final Member C = CoordinatorHarness.member("c");
 
     /** A child whose owners are a and b. */
-    private static final ChildSpec SPEC = OneMember.specs(100)
+    private static final ChildSpec SPEC = CoordinatorHarness.specs(100)
         .stream()
         .filter(MovedReplicaTest::isOurs)
         .findFirst()
@@ -45,15 +45,17 @@ class MovedReplicaTest {
 
     @Test
     void activeReplicaMovesToTheRequestedMember() {
-        OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        CoordinatorHarness one = CoordinatorHarness
+            .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         one.nodes(A, B, C);
-        one.hear(new Message.Hello(C, true, false, false, false));
-        one.learns(new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)), 7, 0));
-        one.all();
-        one.hear(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
+        one.receive(new Message.Hello(C, true, false, false, false));
+        one.receiveRecord(
+                new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)), 7, 0));
+        one.takeAll();
+        one.receive(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
         assertThat(one.endStopped()).hasSize(1);
         List<RegistryCommand> commands = new ArrayList<>();
-        for (List<Effect.CallMap> calls = one.answerMap(); !calls.isEmpty(); calls = one.answerMap()) {
+        for (List<Effect.CallMap> calls = one.completeMapCalls(); !calls.isEmpty(); calls = one.completeMapCalls()) {
             calls.forEach((call) -> commands.addAll(call.commands()));
         }
         assertThat(one.inMap(SPEC).claimOf(C.id())).as("%s", commands).isNotNull();
@@ -65,20 +67,20 @@ class MovedReplicaTest {
      */
     @Test
     void demotedReplicaIsNotifiedAfterItRejectsTheMove() {
-        OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE),
-                new HotSwap(true));
+        CoordinatorHarness one = CoordinatorHarness
+            .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         one.nodes(A, B, C);
-        one.hear(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false));
         ChildRecord row = new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)),
                 7, 0);
-        one.learns(row);
-        one.hear(new CoordinatorInput.ChildUp(SPEC.key(), 10, 1));
-        one.hear(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
-        one.hear(new Message.ChildrenPrepared(C.id(), List.of(SPEC.key()), Map.of()));
+        one.receiveRecord(row);
+        one.receive(new CoordinatorInput.ChildUp(SPEC.key(), 10, 1));
+        one.receive(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
+        one.receive(new Message.ChildrenPrepared(C.id(), List.of(SPEC.key()), Map.of()));
         assertThat(one.take(Effect.FreezeChild.class)).hasSize(1);
-        one.learns(requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(row)));
+        one.receiveRecord(requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(row)));
         assertThat(one.take(Effect.ChangeClaim.class)).isEmpty();
-        one.hear(new CoordinatorInput.MoveRefused(SPEC.key(), 10, 1, true, "not now"));
+        one.receive(new CoordinatorInput.MoveRejected(SPEC.key(), 10, 1, true, "not now"));
         assertThat(one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
     }

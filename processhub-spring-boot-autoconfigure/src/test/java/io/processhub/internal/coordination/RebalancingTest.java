@@ -11,19 +11,19 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the events and status of a redistribution after a membership change. */
 class RebalancingTest {
 
-    private static final Member C = OneMember.member("c");
+    private static final Member C = CoordinatorHarness.member("c");
 
-    private static <E extends ProcessHubEvent> List<E> told(OneMember one, Class<E> kind) {
-        return one.take(Effect.Tell.class)
+    private static <E extends ProcessHubEvent> List<E> published(CoordinatorHarness one, Class<E> kind) {
+        return one.take(Effect.PublishEvent.class)
             .stream()
-            .map(Effect.Tell::event)
+            .map(Effect.PublishEvent::event)
             .filter(kind::isInstance)
             .map(kind::cast)
             .toList();
@@ -31,18 +31,18 @@ class RebalancingTest {
 
     @Test
     void redistributionEndsWhenTheLastChildHasMoved() {
-        OneMember one = OneMember.running(OneMember.alone(), 20);
-        assertThat(one.isLocked()).isFalse();
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 20);
+        assertThat(one.isRedistributing()).isFalse();
         one.join(B);
-        assertThat(one.isLocked()).isTrue();
-        assertThat(told(one, RedistributionStarted.class))
+        assertThat(one.isRedistributing()).isTrue();
+        assertThat(published(one, RedistributionStarted.class))
             .containsExactly(new RedistributionStarted(List.of(B.id()), List.of()));
         one.tickAfter(Duration.ofSeconds(3));
-        assertThat(one.isLocked()).as("while children are still stopping").isTrue();
+        assertThat(one.isRedistributing()).as("while children are still stopping").isTrue();
         assertThat(one.moveAll(B)).isNotEmpty();
         one.tickAfter(Duration.ofSeconds(2));
-        assertThat(one.isLocked()).isFalse();
-        assertThat(told(one, RedistributionEnded.class)).singleElement().satisfies((ended) -> {
+        assertThat(one.isRedistributing()).isFalse();
+        assertThat(published(one, RedistributionEnded.class)).singleElement().satisfies((ended) -> {
             assertThat(ended.complete()).isTrue();
             assertThat(ended.duration()).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
         });
@@ -50,17 +50,17 @@ class RebalancingTest {
 
     @Test
     void overlappingRedistributionsEndTogether() {
-        OneMember one = OneMember.alone();
+        CoordinatorHarness one = CoordinatorHarness.alone();
         one.join(B);
         one.tickAfter(Duration.ofMillis(800));
         one.nodes(A, B, C);
-        one.hear(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false));
         one.tickAfter(Duration.ofMillis(800));
-        assertThat(one.isLocked()).isTrue();
+        assertThat(one.isRedistributing()).isTrue();
         one.tickAfter(Duration.ofMillis(800));
-        assertThat(one.isLocked()).isFalse();
+        assertThat(one.isRedistributing()).isFalse();
         one.nodes(A, B);
-        List<ProcessHubEvent> told = told(one, ProcessHubEvent.class).stream()
+        List<ProcessHubEvent> told = published(one, ProcessHubEvent.class).stream()
             .filter((event) -> event instanceof RedistributionStarted || event instanceof RedistributionEnded)
             .toList();
         assertThat(told).containsExactly(new RedistributionStarted(List.of(B.id()), List.of()),
@@ -71,13 +71,13 @@ class RebalancingTest {
 
     @Test
     void redistributionTimesOutWhenAChildDoesNotStop() {
-        OneMember one = OneMember.running(OneMember.alone(), 20);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 20);
         one.join(B);
         one.tickAfter(Duration.ofSeconds(59));
-        assertThat(one.isLocked()).isTrue();
+        assertThat(one.isRedistributing()).isTrue();
         one.tickAfter(Duration.ofSeconds(2));
-        assertThat(one.isLocked()).isFalse();
-        assertThat(told(one, RedistributionEnded.class)).extracting(RedistributionEnded::complete)
+        assertThat(one.isRedistributing()).isFalse();
+        assertThat(published(one, RedistributionEnded.class)).extracting(RedistributionEnded::complete)
             .containsExactly(false);
     }
 

@@ -15,14 +15,14 @@ import io.processhub.StopResult;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.RecoverySettings;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.protocol.StoredRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.spec;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -35,17 +35,17 @@ class RestoredChildrenTest {
 
     private static final long EPOCH = 5000;
 
-    private final OneMember one = OneMember.alone();
+    private final CoordinatorHarness one = CoordinatorHarness.alone();
 
     private static ChildRecord recovered(int number, long removedAt) {
-        return StoredRow.recovered(spec(number), EPOCH, 3, 7, removedAt, 0);
+        return DurableRecords.recovered(spec(number), EPOCH, 3, 7, removedAt, 0);
     }
 
     private void find(ChildRecord... rows) {
         for (ChildRecord row : rows) {
             this.one.inMap(row);
         }
-        this.one.hear(new CoordinatorInput.Scanned(List.of(rows), List.of(), List.of()));
+        this.one.receive(new CoordinatorInput.Scanned(List.of(rows), List.of(), List.of()));
     }
 
     private static ChildRecord[] children(int count) {
@@ -57,11 +57,11 @@ class RestoredChildrenTest {
         find(children(120));
         this.one.tickAfter(SETTLE.minusMillis(1));
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
-        assertThat(this.one.view().row(spec(0).key())).isNotNull().matches(ChildRecord::isPending);
+        assertThat(this.one.view().get(spec(0).key())).isNotNull().matches(ChildRecord::isPending);
         List<Integer> taken = new ArrayList<>();
         for (long millis = 1; taken.stream().mapToInt(Integer::intValue).sum() < 120; millis = 100) {
             this.one.tickAfter(Duration.ofMillis(millis));
-            taken.add(this.one.answerMap().stream().mapToInt((call) -> call.commands().size()).sum());
+            taken.add(this.one.completeMapCalls().stream().mapToInt((call) -> call.commands().size()).sum());
         }
         assertThat(taken).containsExactly(50, 50, 20);
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(120);
@@ -71,10 +71,12 @@ class RestoredChildrenTest {
     void restoredChildrenRunUnderEpochsAboveAllEarlierOnes() {
         find(recovered(0, 0));
         this.one.tickAfter(SETTLE);
-        this.one.answerMap();
+        this.one.completeMapCalls();
         long epoch = this.one.claimInMap(spec(0)).epoch();
         assertThat(epoch).isGreaterThanOrEqualTo((EPOCH / 1024 + 1) * 1024);
-        assertThat(StoredRow.differs(recovered(0, 0), this.one.inMap(spec(0)))).as("the new epoch is persisted").isTrue();
+        assertThat(DurableRecords.mustPersist(recovered(0, 0), this.one.inMap(spec(0))))
+            .as("the new epoch is persisted")
+            .isTrue();
     }
 
     @Test
@@ -87,11 +89,12 @@ class RestoredChildrenTest {
 
     @Test
     void liveRecordTakesPrecedenceOverARestoredOne() {
-        OneMember knowing = OneMember.running(OneMember.alone(), 1);
+        CoordinatorHarness knowing = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         ChildRecord known = knowing.inMap(spec(0));
-        ChildRecord lost = StoredRow.recovered(known.spec(), known.epoch(), known.version(), known.startId(), 0, 0);
+        ChildRecord lost = DurableRecords.recovered(known.spec(), known.epoch(), known.version(), known.startId(), 0,
+                0);
         assertThat(known.isNewerThan(lost)).isTrue();
-        knowing.hear(new CoordinatorInput.Scanned(List.of(lost), List.of(), List.of()));
+        knowing.receive(new CoordinatorInput.Scanned(List.of(lost), List.of(), List.of()));
         knowing.tickAfter(SETTLE);
         assertThat(knowing.endStopped()).isEmpty();
         assertThat(knowing.take(Effect.StartChild.class)).isEmpty();
@@ -99,8 +102,8 @@ class RestoredChildrenTest {
 
     @Test
     void startRejectedByTheStoreFailsOnlyThatChild() {
-        this.one
-            .hear(new CoordinatorInput.Start(9, List.of(spec(0), spec(1)), List.of(), false, Duration.ofSeconds(10)));
+        this.one.receive(
+                new CoordinatorInput.Start(9, List.of(spec(0), spec(1)), List.of(), false, Duration.ofSeconds(10)));
         this.one.deliverOwn();
         refuse(spec(0));
         this.one.deliverOwn();
@@ -114,8 +117,8 @@ class RestoredChildrenTest {
 
     @Test
     void stopRejectedByTheStoreLeavesTheChildRunning() {
-        OneMember running = OneMember.running(this.one, 1);
-        running.hear(new CoordinatorInput.Stop(9, List.of(spec(0).key()), Duration.ofSeconds(10)));
+        CoordinatorHarness running = CoordinatorHarness.running(this.one, 1);
+        running.receive(new CoordinatorInput.Stop(9, List.of(spec(0).key()), Duration.ofSeconds(10)));
         refuse(spec(0));
         StopResult result = running.take(Effect.CompleteStop.class).getFirst().result();
         assertThat(result.errors()).containsExactly(new ChildError.NotStored(spec(0).key(), "the disk is full"));
@@ -131,7 +134,7 @@ class RestoredChildrenTest {
         refuse(spec(0));
         assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
         this.one.tickAfter(HubSettings.RETRY_DELAY);
-        this.one.answerMap();
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()
             .satisfies((start) -> assertThat(start.claim().member()).isEqualTo(A.id()));
     }
@@ -146,7 +149,7 @@ class RestoredChildrenTest {
         for (RegistryCommand command : call.commands()) {
             rows.add(command.key().equals(refused.key()) ? null : command.apply(null));
         }
-        this.one.hear(new CoordinatorInput.MapRefused(call.call(), rows,
+        this.one.receive(new CoordinatorInput.MapRejected(call.call(), rows,
                 Map.<ChildKey, String>of(refused.key(), "the disk is full")));
     }
 

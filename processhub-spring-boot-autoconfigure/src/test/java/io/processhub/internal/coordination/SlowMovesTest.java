@@ -20,8 +20,8 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests that children whose migration is slow or fails do not hold up the others. */
@@ -29,21 +29,21 @@ class SlowMovesTest {
 
     private static final int CHILDREN = 100;
 
-    private static void stuck(OneMember one, Effect.StopChild stop) {
-        one.hear(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
+    private static void stuck(CoordinatorHarness one, Effect.StopChild stop) {
+        one.receive(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
     }
 
     /** Create member a with running children, then let b join. */
-    private static OneMember joined(MigrationStrategy migration) {
-        OneMember one = OneMember.withB(migration);
+    private static CoordinatorHarness joined(MigrationStrategy migration) {
+        CoordinatorHarness one = CoordinatorHarness.withB(migration);
         one.nodes(A);
-        OneMember.running(one, CHILDREN);
+        CoordinatorHarness.running(one, CHILDREN);
         one.join(B);
         return one;
     }
 
     /** Return the children that b was asked to prepare since the last call. */
-    private static List<ChildKey> asked(OneMember one) {
+    private static List<ChildKey> prepareRequests(CoordinatorHarness one) {
         List<ChildKey> asked = one.sent(B, Message.PrepareChildren.class)
             .stream()
             .flatMap((prepare) -> prepare.specs().stream())
@@ -55,32 +55,33 @@ class SlowMovesTest {
 
     @Test
     void stuckChildDoesNotBlockOtherMoves() {
-        OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).singleElement().satisfies((stop) -> stuck(one, stop));
-        one.answerMap();
-        assertThat(one.moveAll(B)).hasSize(OneMember.ownedBy(B, CHILDREN, A, B).size() - 1);
+        one.completeMapCalls();
+        assertThat(one.moveAll(B)).hasSize(CoordinatorHarness.ownedBy(B, CHILDREN, A, B).size() - 1);
     }
 
     @Test
     void childStuckSinceAnEarlierMoveDoesNotBlockOtherMoves() {
-        OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).singleElement().satisfies((stop) -> stuck(one, stop));
         one.nodes(A);
         one.endStopped();
         one.take(Effect.StartChild.class)
-            .forEach((start) -> one.hear(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), 1)));
-        one.answerMap();
+            .forEach(
+                    (start) -> one.receive(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), 1)));
+        one.completeMapCalls();
         Member again = new Member(new MemberId("b#later"), "node-later", B.name());
         one.join(again);
         one.tickAfter(Duration.ofMillis(500));
-        assertThat(one.moveAll(again)).hasSize(OneMember.ownedBy(B, CHILDREN, A, B).size() - 1);
+        assertThat(one.moveAll(again)).hasSize(CoordinatorHarness.ownedBy(B, CHILDREN, A, B).size() - 1);
     }
 
     @Test
     void slowlyStoppingChildDoesNotBlockOtherMoves() {
-        OneMember one = OneMember.running(OneMember.alone(), CHILDREN);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), CHILDREN);
         one.join(B);
         assertThat(one.take(Effect.StopChild.class)).hasSize(1);
         one.tickAfter(Duration.ofMillis(400));
@@ -91,18 +92,18 @@ class SlowMovesTest {
 
     @Test
     void moveIsForcedWithAWarningAfterTheMaximumDeferTime() {
-        OneMember one = OneMember.running(
-                OneMember.withB(new HotSwap(Duration.ofSeconds(5), true, Duration.ofSeconds(10), Duration.ZERO, 8)), 1);
-        ChildKey key = OneMember.spec(0).key();
-        one.hear(new CoordinatorInput.Move(1, key, B.id()));
-        one.hear(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness
+            .withB(new HotSwap(Duration.ofSeconds(5), true, Duration.ofSeconds(10), Duration.ZERO, 8)), 1);
+        ChildKey key = CoordinatorHarness.spec(0).key();
+        one.receive(new CoordinatorInput.Move(1, key, B.id()));
+        one.receive(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
         assertThat(freeze.forced()).isFalse();
-        one.hear(new CoordinatorInput.MoveRefused(key, freeze.epoch(), freeze.incarnation(), true, "it is busy"));
-        assertThat(one.take(Effect.Warning.class)).isEmpty();
+        one.receive(new CoordinatorInput.MoveRejected(key, freeze.epoch(), freeze.incarnation(), true, "it is busy"));
+        assertThat(one.take(Effect.LogWarning.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(10));
-        one.hear(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
-        assertThat(one.take(Effect.Warning.class)).singleElement()
+        one.receive(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
+        assertThat(one.take(Effect.LogWarning.class)).singleElement()
             .satisfies((warning) -> assertThat(warning.what()).contains(key.value(), "max-defer-time"));
         assertThat(one.take(Effect.FreezeChild.class)).singleElement()
             .satisfies((again) -> assertThat(again.forced()).isTrue());
@@ -110,37 +111,37 @@ class SlowMovesTest {
 
     @Test
     void failedMoveRequestTimesOutAndTheChildStays() {
-        OneMember one = OneMember.running(OneMember.withB(new HotSwap(true)), 1);
-        ChildKey key = OneMember.spec(0).key();
-        one.hear(new CoordinatorInput.Move(1, key, B.id()));
-        one.hear(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(new HotSwap(true)), 1);
+        ChildKey key = CoordinatorHarness.spec(0).key();
+        one.receive(new CoordinatorInput.Move(1, key, B.id()));
+        one.receive(new Message.ChildrenPrepared(B.id(), List.of(key), Map.of()));
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
-        one.hear(new CoordinatorInput.MoveRefused(key, freeze.epoch(), freeze.incarnation(), false,
+        one.receive(new CoordinatorInput.MoveRejected(key, freeze.epoch(), freeze.incarnation(), false,
                 "its state is broken"));
         one.tickAfter(Duration.ofSeconds(29));
         assertThat(one.take(Effect.CompleteMove.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.CompleteMove.class)).singleElement()
             .satisfies((answer) -> assertThat(answer.failure()).contains("the child has not moved to " + B.id()));
-        assertThat(one.claimInMap(OneMember.spec(0)).member()).isEqualTo(A.id());
+        assertThat(one.claimInMap(CoordinatorHarness.spec(0)).member()).isEqualTo(A.id());
     }
 
     @Test
     void batchSizeGrowsEvenIfBeanPreparationTimesOut() {
-        OneMember one = joined(new HotSwap(true));
-        assertThat(asked(one)).hasSize(1);
+        CoordinatorHarness one = joined(new HotSwap(true));
+        assertThat(prepareRequests(one)).hasSize(1);
         one.tickAfter(Duration.ofSeconds(10));
-        assertThat(asked(one)).hasSize(3);
+        assertThat(prepareRequests(one)).hasSize(3);
     }
 
     @Test
     void batchSizeGrowsEvenIfChildrenDeferTheirMoves() {
-        OneMember one = joined(new HotSwap(true));
-        one.hear(new Message.ChildrenPrepared(B.id(), asked(one), Map.of()));
+        CoordinatorHarness one = joined(new HotSwap(true));
+        one.receive(new Message.ChildrenPrepared(B.id(), prepareRequests(one), Map.of()));
         assertThat(one.take(Effect.FreezeChild.class)).singleElement()
-            .satisfies((freeze) -> one.hear(new CoordinatorInput.MoveRefused(freeze.key(), freeze.epoch(),
+            .satisfies((freeze) -> one.receive(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(),
                     freeze.incarnation(), true, "it is not ready to move")));
-        assertThat(asked(one)).hasSize(3);
+        assertThat(prepareRequests(one)).hasSize(3);
     }
 
     /**
@@ -150,103 +151,103 @@ class SlowMovesTest {
     @Test
     void preparationFailuresKeepTheirOrder() {
         Map<ChildKey, String> failures = new LinkedHashMap<>();
-        OneMember.specs(CHILDREN).forEach((spec) -> failures.put(spec.key(), "no such class"));
+        CoordinatorHarness.specs(CHILDREN).forEach((spec) -> failures.put(spec.key(), "no such class"));
         assertThat(new Message.ChildrenPrepared(B.id(), List.of(), failures).failures())
             .containsExactlyEntriesOf(failures);
     }
 
     @Test
     void batchSizeGrowsEvenIfNewInstancesDoNotStartInTime() {
-        OneMember one = joined(new HotSwap(false));
-        one.hear(new Message.ChildrenPrepared(B.id(), asked(one), Map.of()));
-        assertThat(one.answerMap()).hasSize(1);
-        assertThat(asked(one)).isEmpty();
+        CoordinatorHarness one = joined(new HotSwap(false));
+        one.receive(new Message.ChildrenPrepared(B.id(), prepareRequests(one), Map.of()));
+        assertThat(one.completeMapCalls()).hasSize(1);
+        assertThat(prepareRequests(one)).isEmpty();
         one.tickAfter(Duration.ofSeconds(5));
         assertThat(one.endStopped()).hasSize(1);
-        assertThat(asked(one)).hasSize(3);
+        assertThat(prepareRequests(one)).hasSize(3);
     }
 
     @Test
     void arrivalBeforeTheMapResponseIsNotAwaitedAgain() {
-        OneMember one = joined(new ColdSwap());
+        CoordinatorHarness one = joined(new ColdSwap());
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
-        one.hear(new Message.Arrived(B.id(), first));
-        one.answerMap();
+        one.receive(new Message.Arrived(B.id(), first));
+        one.completeMapCalls();
         assertThat(one.take(Effect.StopChild.class)).hasSize(3);
     }
 
     @Test
     void overlapBeforeTheMapResponseCountsAsAMoveAndNotAsADuplicate() {
-        OneMember one = joined(new HotSwap(false));
-        List<ChildKey> first = asked(one);
-        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
-        one.hear(new Message.Arrived(B.id(), first));
+        CoordinatorHarness one = joined(new HotSwap(false));
+        List<ChildKey> first = prepareRequests(one);
+        one.receive(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        one.receive(new Message.Arrived(B.id(), first));
         assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key).isEqualTo(first);
         one.tickAfter(Duration.ofSeconds(6));
-        one.answerMap();
+        one.completeMapCalls();
         assertThat(one.take(Effect.OfferState.class)).isEmpty();
-        assertThat(one.take(Effect.Tell.class)).extracting(Effect.Tell::event)
+        assertThat(one.take(Effect.PublishEvent.class)).extracting(Effect.PublishEvent::event)
             .doesNotHaveAnyElementsOfTypes(ProcessHubEvent.DuplicateResolved.class);
     }
 
     @Test
     void handoverCompletedBeforeTheMapResponseIsNotAwaitedAgain() {
-        OneMember one = joined(new HotSwap(true));
-        List<ChildKey> first = asked(one);
-        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        CoordinatorHarness one = joined(new HotSwap(true));
+        List<ChildKey> first = prepareRequests(one);
+        one.receive(new Message.ChildrenPrepared(B.id(), first, Map.of()));
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
-        one.hear(new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(), freeze.incarnation(),
+        one.receive(new CoordinatorInput.ChildExited(freeze.key(), freeze.epoch(), freeze.incarnation(),
                 new ExitReason.Stopped()));
-        one.hear(new Message.Arrived(B.id(), first));
-        assertThat(one.answerMap()).hasSize(1);
-        assertThat(asked(one)).hasSize(3);
+        one.receive(new Message.Arrived(B.id(), first));
+        assertThat(one.completeMapCalls()).hasSize(1);
+        assertThat(prepareRequests(one)).hasSize(3);
     }
 
     @Test
     void drainDoesNotWaitForChildrenThatArrivedBeforeTheMapResponse() {
-        OneMember one = OneMember.withB(new ColdSwap());
+        CoordinatorHarness one = CoordinatorHarness.withB(new ColdSwap());
         one.nodes(A);
-        OneMember.running(one, 600);
+        CoordinatorHarness.running(one, 600);
         one.join(B);
-        one.hear(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain());
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
-        one.hear(new Message.Arrived(B.id(), first));
-        one.answerMap();
+        one.receive(new Message.Arrived(B.id(), first));
+        one.completeMapCalls();
         assertThat(one.take(Effect.StopChild.class)).hasSameSizeAs(first).isNotEmpty();
     }
 
     @Test
     void aReplicaOnAThirdMemberDoesNotEndTheWaitForTheTarget() {
-        OneMember one = joined(new ColdSwap(1));
+        CoordinatorHarness one = joined(new ColdSwap(1));
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
-        one.hear(new Message.Arrived(OneMember.member("c").id(), first));
-        one.answerMap();
+        one.receive(new Message.Arrived(CoordinatorHarness.member("c").id(), first));
+        one.completeMapCalls();
         assertThat(one.take(Effect.StopChild.class)).isEmpty();
-        one.hear(new Message.Arrived(B.id(), first));
+        one.receive(new Message.Arrived(B.id(), first));
         assertThat(one.take(Effect.StopChild.class)).hasSize(1);
     }
 
     @Test
     void drainDoesNotMistakeASlowMapForAnUnresponsiveTarget() {
-        OneMember one = OneMember.withB(new HotSwap(false));
+        CoordinatorHarness one = CoordinatorHarness.withB(new HotSwap(false));
         one.nodes(A);
-        OneMember.running(one, 600);
+        CoordinatorHarness.running(one, 600);
         one.join(B);
-        one.hear(new CoordinatorInput.Drain());
-        List<ChildKey> first = asked(one);
-        one.hear(new Message.ChildrenPrepared(B.id(), first, Map.of()));
-        one.hear(new Message.Arrived(B.id(), first));
+        one.receive(new CoordinatorInput.Drain());
+        List<ChildKey> first = prepareRequests(one);
+        one.receive(new Message.ChildrenPrepared(B.id(), first, Map.of()));
+        one.receive(new Message.Arrived(B.id(), first));
         one.tickAfter(Duration.ofSeconds(6));
         assertThat(one.take(Effect.StopChild.class)).extracting(Effect.StopChild::key)
             .containsExactlyInAnyOrderElementsOf(first);
-        assertThat(asked(one)).isNotEmpty();
+        assertThat(prepareRequests(one)).isNotEmpty();
     }
 
     @Test
     void joiningMemberPreparesAChildAsSoonAsItHasQuorum() {
-        OneMember one = OneMember.under(new MajorityQuorum(1, true));
+        CoordinatorHarness one = CoordinatorHarness.under(new MajorityQuorum(1, true));
         assertThat(one.isQuorumHeld()).isFalse();
-        one.hear(new Message.PrepareChildren(B.node(), List.of(OneMember.spec(0))));
+        one.receive(new Message.PrepareChildren(B.node(), List.of(CoordinatorHarness.spec(0))));
         waitAWhile(one);
         assertThat(one.isQuorumHeld()).isTrue();
         assertThat(one.take(Effect.PrepareChild.class)).hasSize(1);
@@ -255,14 +256,14 @@ class SlowMovesTest {
 
     @Test
     void memberWithoutQuorumEventuallyRejectsAChild() {
-        OneMember one = OneMember.under(new MajorityQuorum(3, true));
-        one.hear(new Message.PrepareChildren(B.node(), List.of(OneMember.spec(0))));
+        CoordinatorHarness one = CoordinatorHarness.under(new MajorityQuorum(3, true));
+        one.receive(new Message.PrepareChildren(B.node(), List.of(CoordinatorHarness.spec(0))));
         waitAWhile(one);
         assertThat(one.sent(B, Message.ChildrenPrepared.class)).singleElement()
             .satisfies((answer) -> assertThat(answer.failures()).containsValue("the member has no quorum"));
     }
 
-    private static void waitAWhile(OneMember one) {
+    private static void waitAWhile(CoordinatorHarness one) {
         for (int quarters = 0; quarters < 24; quarters++) {
             one.tickAfter(Duration.ofMillis(250));
             one.deliverOwn();
@@ -271,14 +272,14 @@ class SlowMovesTest {
 
     @Test
     void drainWaitsOnlyOnceForAMemberThatStartsNothing() {
-        OneMember one = OneMember.withB(new ColdSwap(1));
+        CoordinatorHarness one = CoordinatorHarness.withB(new ColdSwap(1));
         one.nodes(A);
-        OneMember.running(one, CHILDREN);
-        one.hear(new CoordinatorInput.Drain());
+        CoordinatorHarness.running(one, CHILDREN);
+        one.receive(new CoordinatorInput.Drain());
         one.join(B);
         for (int tenths = 0; tenths < 50; tenths++) {
             while (!one.endStopped().isEmpty()) {
-                one.answerMap();
+                one.completeMapCalls();
             }
             one.tickAfter(Duration.ofMillis(100));
         }

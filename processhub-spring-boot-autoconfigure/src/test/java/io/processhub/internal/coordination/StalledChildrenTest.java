@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Children that should run and do not are logged, counted and retried after 30 s. */
 class StalledChildrenTest {
 
-    private static void pass(OneMember one, int seconds, Runnable eachStep) {
+    private static void pass(CoordinatorHarness one, int seconds, Runnable eachStep) {
         for (int i = 0; i < seconds * 10; i++) {
             one.tickAfter(Duration.ofMillis(100));
             eachStep.run();
@@ -29,84 +29,86 @@ class StalledChildrenTest {
         }
     }
 
-    private static List<String> stallWarnings(OneMember one) {
-        return one.take(Effect.Warning.class)
+    private static List<String> stallWarnings(CoordinatorHarness one) {
+        return one.take(Effect.LogWarning.class)
             .stream()
-            .map(Effect.Warning::what)
+            .map(Effect.LogWarning::what)
             .filter((line) -> line.startsWith("Stalled"))
             .toList();
     }
 
     @Test
     void aChildThatDoesNotFinishStartingIsReportedOnceAndCountedUntilItRuns() {
-        OneMember one = OneMember.alone();
-        one.runsOn(OneMember.A, 1);
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.runsOn(CoordinatorHarness.A, 1);
         Effect.StartChild start = one.take(Effect.StartChild.class).getFirst();
-        pass(one, 29, one::answerMap);
+        pass(one, 29, one::completeMapCalls);
         assertThat(one.stalled()).isEmpty();
 
-        pass(one, 60, one::answerMap);
+        pass(one, 60, one::completeMapCalls);
         assertThat(stallWarnings(one)).singleElement().asString().contains("step 'start'", "1 [child-0]");
         assertThat(one.stalled()).isEqualTo(Map.of(StallStep.START, 1));
         assertThat(one.take(Effect.StopChild.class)).as("a slow constructor is not interrupted").isEmpty();
 
-        one.hear(new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), start.claim().incarnation()));
-        pass(one, 5, one::answerMap);
+        one.receive(
+                new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(), start.claim().incarnation()));
+        pass(one, 5, one::completeMapCalls);
         assertThat(one.stalled()).isEmpty();
     }
 
     @Test
     void aTakeoverWhoseCommandsKeepFailingIsReportedAndCompletesWhenTheMapResponds() {
-        OneMember one = OneMember.withB();
-        one.runsOn(OneMember.B, 1);
-        one.nodes(OneMember.A);
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.runsOn(CoordinatorHarness.B, 1);
+        one.nodes(CoordinatorHarness.A);
         pass(one, 36, () -> {
         });
         assertThat(stallWarnings(one)).singleElement().asString().contains("step 'registry'", "child-0");
 
         one.take(Effect.CallMap.class)
-            .forEach((call) -> one.hear(new CoordinatorInput.MapFailed(call.call(), "timeout")));
-        pass(one, 2, one::answerMap);
+            .forEach((call) -> one.receive(new CoordinatorInput.MapFailed(call.call(), "timeout")));
+        pass(one, 2, one::completeMapCalls);
         assertThat(one.take(Effect.StartChild.class)).hasSize(1);
     }
 
     @Test
     void aGrantThatTheVotersReserveForAnotherMemberIsNamedAndRequestedAgain() {
-        OneMember one = OneMember.under(new MajorityQuorum(1, true));
-        pass(one, 10, one::answerMap);
+        CoordinatorHarness one = CoordinatorHarness.under(new MajorityQuorum(1, true));
+        pass(one, 10, one::completeMapCalls);
         long epoch = LocalMember.epochAt(one.now());
         one.tickAfter(Duration.ofMillis(300));
-        Term term = one.sent(OneMember.A, VotingMessage.LeaseRequest.class).getFirst().term();
+        Term term = one.sent(CoordinatorHarness.A, VotingMessage.LeaseRequest.class).getFirst().term();
         long[] sequence = { 0 };
-        Runnable renewOfB = () -> one.hear(new VotingMessage.LeaseRequest(OneMember.B.id(), OneMember.B.node(),
-                ++sequence[0], term, null, 1, -1, Map.of(OneMember.spec(0).key(), epoch + 1)));
+        Runnable renewOfB = () -> one
+            .receive(new VotingMessage.LeaseRequest(CoordinatorHarness.B.id(), CoordinatorHarness.B.node(),
+                    ++sequence[0], term, null, 1, -1, Map.of(CoordinatorHarness.spec(0).key(), epoch + 1)));
         renewOfB.run();
-        one.learns(new ChildRecord(OneMember.spec(0), epoch, 1,
-                List.of(new Claim(OneMember.A.id(), epoch, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 7, 0));
+        one.receiveRecord(new ChildRecord(CoordinatorHarness.spec(0), epoch, 1,
+                List.of(new Claim(CoordinatorHarness.A.id(), epoch, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 7, 0));
         pass(one, 36, renewOfB);
         assertThat(stallWarnings(one)).singleElement()
             .asString()
             .contains("step 'grant'", "reserve child-0 for member b#boot");
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
 
-        pass(one, 3, one::answerMap);
+        pass(one, 3, one::completeMapCalls);
         assertThat(one.take(Effect.StartChild.class)).hasSize(1);
     }
 
     @Test
     void childrenThatRunHereOrElsewhereOrAreParkedAreNotStalled() {
-        OneMember one = OneMember.running(OneMember.alone(), 2);
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 2);
         for (int incarnation = 1; incarnation <= 3; incarnation++) {
-            one.fails(OneMember.spec(0), 10, incarnation);
-            pass(one, 1, one::answerMap);
+            one.fails(CoordinatorHarness.spec(0), 10, incarnation);
+            pass(one, 1, one::completeMapCalls);
         }
-        assertThat(one.claimInMap(OneMember.spec(0)).state()).isEqualTo(Claim.State.FAILED);
-        pass(one, 60, one::answerMap);
+        assertThat(one.claimInMap(CoordinatorHarness.spec(0)).state()).isEqualTo(Claim.State.FAILED);
+        pass(one, 60, one::completeMapCalls);
         assertThat(stallWarnings(one)).isEmpty();
 
-        OneMember bystander = OneMember.withB();
-        bystander.runsOn(OneMember.B, 5);
-        pass(bystander, 60, bystander::answerMap);
+        CoordinatorHarness bystander = CoordinatorHarness.withB();
+        bystander.runsOn(CoordinatorHarness.B, 5);
+        pass(bystander, 60, bystander::completeMapCalls);
         assertThat(stallWarnings(bystander)).isEmpty();
     }
 

@@ -20,31 +20,31 @@ import io.processhub.redundancy.Replication.Model;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the active or standby replica on member a, while b holds the other replica. */
 class StandbyTest {
 
-    private static final ChildSpec SPEC = OneMember.spec(0);
+    private static final ChildSpec SPEC = CoordinatorHarness.spec(0);
 
     private static final int CHILDREN = 20;
 
-    private final OneMember one = OneMember
+    private final CoordinatorHarness one = CoordinatorHarness
         .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
 
     @Test
     void standbyIsPromotedInOneStepWithoutRestartWhenTheActiveReplicaIsLost() {
         standBy();
         this.one.nodes(A);
-        assertThat(this.one.answerMap()).flatExtracting(Effect.CallMap::commands)
+        assertThat(this.one.completeMapCalls()).flatExtracting(Effect.CallMap::commands)
             .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(B.id()), A.id(), 12));
         assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(A, 12, Role.ACTIVE));
         assertThat(this.one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 11, 1, claim(A, 12, Role.ACTIVE)));
-        assertThat(this.one.all())
+        assertThat(this.one.takeAll())
             .noneMatch((effect) -> effect instanceof Effect.StartChild || effect instanceof Effect.StopChild);
     }
 
@@ -58,9 +58,9 @@ class StandbyTest {
     @Test
     void exitOfAPromotedReplicaIsHandledAlthoughItsEpochHasChanged() {
         standBy();
-        this.one.hear(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
+        this.one.receive(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
         this.one.nodes(A);
-        this.one.answerMap();
+        this.one.completeMapCalls();
         this.one.fails(SPEC, 11, 1);
         this.one.tickAfter(Duration.ofSeconds(1));
         assertThat(this.one.take(Effect.StartChild.class)).extracting(Effect.StartChild::claim)
@@ -71,22 +71,22 @@ class StandbyTest {
     void promotedReplicaIsStoppedByItsOriginalEpoch() {
         standBy();
         this.one.nodes(A);
-        this.one.answerMap();
-        this.one.hear(new CoordinatorInput.Stop(1, List.of(SPEC.key()), Duration.ofSeconds(10)));
-        this.one.answerMap();
+        this.one.completeMapCalls();
+        this.one.receive(new CoordinatorInput.Stop(1, List.of(SPEC.key()), Duration.ofSeconds(10)));
+        this.one.completeMapCalls();
         assertThat(this.one.endStopped()).containsExactly(new Effect.StopChild(SPEC.key(), 11, 1, true));
-        this.one.answerMap();
+        this.one.completeMapCalls();
         assertThat(this.one.inMap(SPEC).isSettled()).isTrue();
     }
 
     @Test
     void drainStopsTheActiveReplicaBeforePromotingTheStandby() {
-        this.one.learns(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
-        this.one.all();
-        this.one.hear(new CoordinatorInput.Drain());
+        this.one.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
+        this.one.takeAll();
+        this.one.receive(new CoordinatorInput.Drain());
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
         assertThat(this.one.endStopped()).hasSize(1);
-        assertThat(this.one.answerMap()).flatExtracting(Effect.CallMap::commands)
+        assertThat(this.one.completeMapCalls()).flatExtracting(Effect.CallMap::commands)
             .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(A.id()), B.id(), 12));
         assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
     }
@@ -96,27 +96,27 @@ class StandbyTest {
      */
     @Test
     void standbyReceivesTheStateWhenTheActiveMemberDrains() {
-        OneMember leaving = OneMember
+        CoordinatorHarness leaving = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
-        Member c = OneMember.member("c");
+        Member c = CoordinatorHarness.member("c");
         leaving.nodes(A, B, c);
-        leaving.hear(new Message.Hello(c, true, false, false, false));
-        leaving.learns(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
-        leaving.hear(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
-        leaving.hear(new CoordinatorInput.Drain());
+        leaving.receive(new Message.Hello(c, true, false, false, false));
+        leaving.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
+        leaving.receive(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
+        leaving.receive(new CoordinatorInput.Drain());
         assertThat(leaving.sent(c, Message.PrepareChildren.class)).isEmpty();
         assertThat(leaving.take(Effect.FreezeChild.class)).hasSize(1);
-        leaving.hear(new CoordinatorInput.ChildExited(SPEC.key(), 11, 1, new ExitReason.Stopped()));
-        leaving.answerMap();
+        leaving.receive(new CoordinatorInput.ChildExited(SPEC.key(), 11, 1, new ExitReason.Stopped()));
+        leaving.completeMapCalls();
         assertThat(leaving.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
     }
 
     @Test
     void demotedReplicaKeepsRunningAsStandby() {
-        this.one.learns(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
-        this.one.all();
+        this.one.receiveRecord(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
+        this.one.takeAll();
         ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(this.one.inMap(SPEC));
-        this.one.learns(requireNonNull(next));
+        this.one.receiveRecord(requireNonNull(next));
         assertThat(this.one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
         assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
@@ -129,16 +129,18 @@ class StandbyTest {
     void onlyTheFirstOwnerStaysActiveAfterSwitchingToActivePassive() {
         List<ChildSpec> own = changeAfter(this.one, Role.ACTIVE);
         assertThat(own).isNotEmpty().hasSizeLessThan(CHILDREN);
-        assertThat(OneMember.specs(CHILDREN)).allSatisfy((spec) -> assertThat(this.one.inMap(spec).claimOf(A.id()))
-            .isEqualTo(claim(A, 10, own.contains(spec) ? Role.ACTIVE : Role.PASSIVE)));
+        assertThat(CoordinatorHarness.specs(CHILDREN))
+            .allSatisfy((spec) -> assertThat(this.one.inMap(spec).claimOf(A.id()))
+                .isEqualTo(claim(A, 10, own.contains(spec) ? Role.ACTIVE : Role.PASSIVE)));
         assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
     }
 
     @Test
     void standbyBecomesActiveAfterSwitchingToActiveActive() {
-        OneMember busy = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Replication.Signal.NONE));
+        CoordinatorHarness busy = CoordinatorHarness
+            .withB(new Replication(new Factor(2), Model.ACTIVE_ACTIVE, Replication.Signal.NONE));
         changeAfter(busy, Role.PASSIVE);
-        assertThat(OneMember.specs(CHILDREN))
+        assertThat(CoordinatorHarness.specs(CHILDREN))
             .allSatisfy((spec) -> assertThat(busy.inMap(spec).claimOf(A.id())).isEqualTo(claim(A, 10, Role.ACTIVE)));
     }
 
@@ -146,22 +148,22 @@ class StandbyTest {
      * Give member a replicas with the given role, then change the membership. Return the
      * children whose first owner is a.
      */
-    private static List<ChildSpec> changeAfter(OneMember one, Role role) {
-        OneMember.specs(CHILDREN)
-            .forEach((spec) -> one
-                .learns(new ChildRecord(spec, 11, 1, List.of(claim(A, 10, role), claim(B, 11, Role.ACTIVE)), 7, 0)));
-        one.all();
+    private static List<ChildSpec> changeAfter(CoordinatorHarness one, Role role) {
+        CoordinatorHarness.specs(CHILDREN)
+            .forEach((spec) -> one.receiveRecord(
+                    new ChildRecord(spec, 11, 1, List.of(claim(A, 10, role), claim(B, 11, Role.ACTIVE)), 7, 0)));
+        one.takeAll();
         Member heavier = B.withWeight(2);
-        one.hear(new Message.Hello(heavier, true, false, false, false));
-        one.answerMap();
-        return OneMember.ownedBy(A, CHILDREN, A, heavier);
+        one.receive(new Message.Hello(heavier, true, false, false, false));
+        one.completeMapCalls();
+        return CoordinatorHarness.ownedBy(A, CHILDREN, A, heavier);
     }
 
     /** Make b the active replica and a the standby. */
     private void standBy() {
-        this.one.learns(row(claim(B, 10, Role.ACTIVE), claim(A, 11, Role.PASSIVE)));
+        this.one.receiveRecord(row(claim(B, 10, Role.ACTIVE), claim(A, 11, Role.PASSIVE)));
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
-        this.one.all();
+        this.one.takeAll();
     }
 
     private static Claim claim(Member member, long epoch, Role role) {

@@ -30,9 +30,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests custom strategies that return {@code null} in violation of their contract. */
 class StrategyCallsTest {
 
-    private static final ChildSpec CHILD = OneMember.spec(0);
+    private static final ChildSpec CHILD = CoordinatorHarness.spec(0);
 
-    private final LocalMember member = new LocalMember(OneMember.A, 0);
+    private final LocalMember member = new LocalMember(CoordinatorHarness.A, 0);
 
     private StrategyCalls calls(DistributionStrategy distribution) {
         return new StrategyCalls(this.member, new RegistryView(), new Scoreboard(this.member),
@@ -41,7 +41,7 @@ class StrategyCallsTest {
 
     private void assertReported(String what) {
         assertThat(this.member.outbox().take((rows) -> List.of())).singleElement()
-            .isInstanceOfSatisfying(Effect.Report.class, (report) -> assertThat(report.what()).isEqualTo(what));
+            .isInstanceOfSatisfying(Effect.LogFailure.class, (report) -> assertThat(report.what()).isEqualTo(what));
     }
 
     @SuppressWarnings("NullAway")
@@ -61,14 +61,14 @@ class StrategyCallsTest {
 
     @Test
     void nullRecipientFallsBackToAllMembers() {
-        List<Member> others = List.of(OneMember.A, OneMember.B);
-        SynchronizationCalls calls = new SynchronizationCalls(new Telling(),
+        List<Member> others = List.of(CoordinatorHarness.A, CoordinatorHarness.B);
+        SynchronizationCalls calls = new SynchronizationCalls(new NullRecipient(),
                 new StrategyGuard("synchronization", this.member.outbox()), Duration.ofSeconds(1));
         assertThat(calls.recipients(others, 1)).isEqualTo(others);
         assertReported("the synchronization strategy failed");
     }
 
-    private static final class Telling implements SynchronizationStrategy {
+    private static final class NullRecipient implements SynchronizationStrategy {
 
         @Override
         @SuppressWarnings("NullAway")

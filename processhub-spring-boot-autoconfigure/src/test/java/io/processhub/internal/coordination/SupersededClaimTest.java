@@ -12,8 +12,8 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.restart.ExitReason;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -22,23 +22,23 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class SupersededClaimTest {
 
-    private static final ChildSpec CHILD = OneMember.spec(0);
+    private static final ChildSpec CHILD = CoordinatorHarness.spec(0);
 
     private static final ChildKey KEY = CHILD.key();
 
-    private final OneMember one = OneMember.running(OneMember.alone(), 1);
+    private final CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
 
     private void supersededAndEnded(long by) {
-        this.one.hear(new CoordinatorInput.ClaimSuperseded(KEY, 10, 1, by));
+        this.one.receive(new CoordinatorInput.ClaimSuperseded(KEY, 10, 1, by));
         assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
-        this.one.hear(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
+        this.one.receive(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
     }
 
     @Test
     void childRestartsUnderAHigherEpochIfItStillBelongsHere() {
         supersededAndEnded(4711);
         assertThat(this.one.take(Effect.StartChild.class)).as("no restart under the old epoch").isEmpty();
-        this.one.answerMap();
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()
             .satisfies((start) -> assertThat(start.claim().epoch()).isEqualTo(4712));
     }
@@ -47,15 +47,15 @@ class SupersededClaimTest {
     void childStaysStoppedIfAnotherMemberHoldsTheClaim() {
         Claim theirs = new Claim(B.id(), 4711, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         supersededAndEnded(4711);
-        this.one.learns(new ChildRecord(CHILD, 4711, 2, List.of(theirs), 7, 0));
-        this.one.answerMap();
+        this.one.receiveRecord(new ChildRecord(CHILD, 4711, 2, List.of(theirs), 7, 0));
+        this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).isEmpty();
         assertThat(this.one.localChildren()).isZero();
     }
 
     @Test
     void notificationsForOtherIncarnationsAreIgnored() {
-        this.one.hear(new CoordinatorInput.ClaimSuperseded(KEY, 9, 1, 4711),
+        this.one.receive(new CoordinatorInput.ClaimSuperseded(KEY, 9, 1, 4711),
                 new CoordinatorInput.ClaimSuperseded(KEY, 10, 2, 4711));
         assertThat(this.one.take(Effect.StopChild.class)).isEmpty();
     }

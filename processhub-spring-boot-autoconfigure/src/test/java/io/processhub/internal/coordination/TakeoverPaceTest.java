@@ -14,15 +14,15 @@ class TakeoverPaceTest {
 
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    private final TakeoverPace pace = new TakeoverPace(new RecoverySettings(Duration.ofSeconds(3), 500));
+    private final TakeoverRateLimiter pace = new TakeoverRateLimiter(new RecoverySettings(Duration.ofSeconds(3), 500));
 
     private static Instant at(long millis) {
         return START.plusMillis(millis);
     }
 
-    private int taken(TakeoverPace pace, long millis) {
+    private int taken(TakeoverRateLimiter pace, long millis) {
         int taken = 0;
-        while (pace.take(at(millis))) {
+        while (pace.tryAcquire(at(millis))) {
             taken++;
         }
         return taken;
@@ -30,8 +30,8 @@ class TakeoverPaceTest {
 
     @Test
     void nothingIsTakenBeforeTheClusterHasSettled() {
-        assertThat(this.pace.take(START)).as("before any member is known").isFalse();
-        this.pace.meet(1, START);
+        assertThat(this.pace.tryAcquire(START)).as("before any member is known").isFalse();
+        this.pace.observeClusterSize(1, START);
         assertThat(taken(this.pace, 2999)).isZero();
         assertThat(this.pace.next(START)).isEqualTo(at(3000));
         assertThat(taken(this.pace, 3000)).isEqualTo(50);
@@ -39,13 +39,13 @@ class TakeoverPaceTest {
 
     @Test
     void joinsExtendTheSettleTimeToAtMostFourTimesItsLength() {
-        this.pace.meet(1, START);
-        this.pace.meet(2, at(2000));
+        this.pace.observeClusterSize(1, START);
+        this.pace.observeClusterSize(2, at(2000));
         assertThat(this.pace.next(at(2000))).isEqualTo(at(5000));
-        this.pace.meet(1, at(3000));
+        this.pace.observeClusterSize(1, at(3000));
         assertThat(this.pace.next(at(3000))).as("a departure does not extend the wait").isEqualTo(at(5000));
         for (int second = 3; second < 12; second++) {
-            this.pace.meet(second, at(second * 1000L));
+            this.pace.observeClusterSize(second, at(second * 1000L));
         }
         assertThat(taken(this.pace, 11_999)).isZero();
         assertThat(taken(this.pace, 12_000)).isPositive();
@@ -53,16 +53,16 @@ class TakeoverPaceTest {
 
     @Test
     void joinAfterTheSettleTimeCausesNoWait() {
-        this.pace.meet(1, START);
-        this.pace.meet(2, at(3001));
+        this.pace.observeClusterSize(1, START);
+        this.pace.observeClusterSize(2, at(3001));
         assertThat(taken(this.pace, 3001)).isPositive();
     }
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 3, 10, 500, 7777, 100_000 })
     void takeoversExceedTheRateByAtMostOneBurst(int rate) {
-        TakeoverPace limited = new TakeoverPace(new RecoverySettings(Duration.ZERO, rate));
-        limited.meet(1, START);
+        TakeoverRateLimiter limited = new TakeoverRateLimiter(new RecoverySettings(Duration.ZERO, rate));
+        limited.observeClusterSize(1, START);
         int taken = 0;
         for (long millis = 0; millis < 10_000; millis += 20) {
             taken += taken(limited, millis);
@@ -72,7 +72,7 @@ class TakeoverPaceTest {
 
     @Test
     void unusedPermitsDoNotAccumulate() {
-        this.pace.meet(1, START);
+        this.pace.observeClusterSize(1, START);
         assertThat(taken(this.pace, 3000)).isEqualTo(50);
         assertThat(taken(this.pace, 60_000)).isEqualTo(50);
     }

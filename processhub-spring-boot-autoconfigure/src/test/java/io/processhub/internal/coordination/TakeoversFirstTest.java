@@ -20,8 +20,8 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -32,18 +32,20 @@ class TakeoversFirstTest {
 
     private static final int OWN = 2 * Outbox.BATCH + 1000;
 
-    private static final Member C = OneMember.member("c");
+    private static final Member C = CoordinatorHarness.member("c");
 
-    private static final List<ChildSpec> BEREFT = IntStream.range(OWN, OWN + 200).mapToObj(OneMember::spec).toList();
+    private static final List<ChildSpec> ORPHANS = IntStream.range(OWN, OWN + 200)
+        .mapToObj(CoordinatorHarness::spec)
+        .toList();
 
     @Test
     void childrenOfALostMemberAreTakenOverBeforeLocalChildrenMove() {
-        OneMember one = OneMember.running(OneMember.withB(), OWN);
-        BEREFT.forEach((spec) -> one.learns(row(spec, claim(B, Role.ACTIVE))));
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(), OWN);
+        ORPHANS.forEach((spec) -> one.receiveRecord(row(spec, claim(B, Role.ACTIVE))));
         joins(one);
         // Most of the local children are still queued for reconciliation.
         assertThat(one.take(Effect.StopChild.class)).isNotEmpty();
-        one.all();
+        one.takeAll();
         one.nodes(A, C);
         List<ChildKey> owned = owned();
         assertThat(owned).hasSizeBetween(50, 150);
@@ -55,35 +57,36 @@ class TakeoversFirstTest {
 
     @Test
     void standbysOfALostMemberArePromotedBeforeOtherReplicasAreReconciled() {
-        OneMember one = OneMember.withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
-        OneMember.running(one, OWN);
-        one.answerMap();
-        one.all();
-        BEREFT.forEach((spec) -> one.learns(row(spec, claim(B, Role.ACTIVE), claim(A, Role.PASSIVE))));
+        CoordinatorHarness one = CoordinatorHarness
+            .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
+        CoordinatorHarness.running(one, OWN);
+        one.completeMapCalls();
+        one.takeAll();
+        ORPHANS.forEach((spec) -> one.receiveRecord(row(spec, claim(B, Role.ACTIVE), claim(A, Role.PASSIVE))));
         joins(one);
-        one.all();
+        one.takeAll();
         one.nodes(A, C);
         assertThat(one.take(Effect.CallMap.class)).flatExtracting(Effect.CallMap::commands)
             .filteredOn(RegistryCommand.Promote.class::isInstance)
             .extracting(RegistryCommand::key)
-            .containsExactlyElementsOf(keys(BEREFT));
+            .containsExactlyElementsOf(keys(ORPHANS));
     }
 
-    private static void joins(OneMember one) {
-        one.all();
+    private static void joins(CoordinatorHarness one) {
+        one.takeAll();
         one.nodes(A, B, C);
-        one.hear(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false));
     }
 
     private static List<ChildKey> owned() {
-        List<ChildSpec> owned = new ArrayList<>(OneMember.ownedBy(A, OWN + 200, A, C));
-        owned.retainAll(new HashSet<>(BEREFT));
+        List<ChildSpec> owned = new ArrayList<>(CoordinatorHarness.ownedBy(A, OWN + 200, A, C));
+        owned.retainAll(new HashSet<>(ORPHANS));
         return keys(owned);
     }
 
     /** Return the sorted keys. */
     private static List<ChildKey> keys(List<ChildSpec> specs) {
-        return OneMember.keys(specs).stream().sorted().toList();
+        return CoordinatorHarness.keys(specs).stream().sorted().toList();
     }
 
     private static Claim claim(Member member, Role role) {

@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.support.H2Databases;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -22,17 +23,17 @@ class H2ArbiterTest extends ArbiterContract {
 
     @Override
     DataSource database() {
-        return Databases.inMemory();
+        return H2Databases.inMemory();
     }
 
     /** A data source that blocks connection attempts until the outage ends. */
-    private static final class Away extends DelegatingDataSource {
+    private static final class UnavailableDataSource extends DelegatingDataSource {
 
         private final CompletableFuture<Void> back = new CompletableFuture<>();
 
         private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
 
-        Away(DataSource database) {
+        UnavailableDataSource(DataSource database) {
             super(database);
         }
 
@@ -62,10 +63,11 @@ class H2ArbiterTest extends ArbiterContract {
         DataSource database = database();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.createForArbiter(database);
-        Away away = new Away(database);
+        UnavailableDataSource away = new UnavailableDataSource(database);
         JdbcArbiter arbiter = new JdbcArbiter(away, tables, "hub", Duration.ofMillis(20));
         for (int i = 0; i < 5; i++) {
-            assertThat(arbiter.ask(new Effect.AskArbiter(-1, null, Duration.ZERO))).failsWithin(Duration.ofSeconds(10));
+            assertThat(arbiter.ask(new Effect.CallArbiter(-1, null, Duration.ZERO)))
+                .failsWithin(Duration.ofSeconds(10));
         }
         away.back.complete(null);
         await().until(() -> away.connections.size() >= 5 && away.open() <= 1);

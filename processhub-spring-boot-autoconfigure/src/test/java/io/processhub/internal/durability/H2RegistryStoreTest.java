@@ -12,6 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
+import io.processhub.support.H2Databases;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
@@ -36,7 +37,7 @@ class H2RegistryStoreTest {
 
         @Override
         DataSource database() {
-            return Databases.inMemory();
+            return H2Databases.inMemory();
         }
 
     }
@@ -51,7 +52,7 @@ class H2RegistryStoreTest {
 
         @Override
         DataSource database() {
-            JdbcConnectionPool opened = Databases.inFile(this.directory);
+            JdbcConnectionPool opened = H2Databases.inFile(this.directory);
             this.pool = opened;
             return opened;
         }
@@ -119,11 +120,11 @@ class H2RegistryStoreTest {
     @Test
     void recordsSurviveReopeningDatabase(@TempDir Path directory) {
         ChildRecord row = row("a", 1, 1, 1, 0);
-        JdbcConnectionPool first = Databases.inFile(directory);
+        JdbcConnectionPool first = H2Databases.inFile(directory);
         TABLES.create(first);
         new JdbcRegistryStore(first, TABLES, "hub", Set.of(), Duration.ofSeconds(5)).save(7, List.of(row), List.of());
         first.dispose();
-        JdbcConnectionPool second = Databases.inFile(directory);
+        JdbcConnectionPool second = H2Databases.inFile(directory);
         TABLES.create(second);
         assertThat(new JdbcRegistryStore(second, TABLES, "hub", Set.of(), Duration.ofSeconds(5)).load(7))
             .extracting(ChildRecord::spec)

@@ -2,11 +2,13 @@ package io.processhub.internal.durability;
 
 import javax.sql.DataSource;
 
+import io.processhub.support.H2Databases;
+
 class H2StatesTest extends StatesContract {
 
     @Override
     DataSource database() {
-        return Databases.inMemory();
+        return H2Databases.inMemory();
     }
 
 }

@@ -2,6 +2,7 @@ package io.processhub.internal.durability;
 
 import javax.sql.DataSource;
 
+import io.processhub.support.MariaDbServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -13,15 +14,15 @@ import org.junit.jupiter.api.Nested;
 class MariaDbTest {
 
     @AutoClose
-    private static MariaDb server;
+    private static MariaDbServer server;
 
     @BeforeAll
     static void start() {
-        server = MariaDb.startOrSkip();
+        server = MariaDbServer.startOrSkip();
     }
 
     @Nested
-    class OfTheRegistry extends RegistryStoreContract {
+    class RegistryWithMariaDbDriver extends RegistryStoreContract {
 
         @Override
         DataSource database() {
@@ -31,7 +32,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class OfStates extends StatesContract {
+    class StatesWithMariaDbDriver extends StatesContract {
 
         @Override
         DataSource database() {
@@ -41,7 +42,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class OfTheArbiter extends ArbiterContract {
+    class ArbiterWithMariaDbDriver extends ArbiterContract {
 
         @Override
         DataSource database() {
@@ -51,7 +52,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class OfTheRegistryByTheDriverOfMysql extends RegistryStoreContract {
+    class RegistryWithMySqlDriver extends RegistryStoreContract {
 
         @Override
         DataSource database() {
@@ -61,7 +62,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class OfStatesByTheDriverOfMysql extends StatesContract {
+    class StatesWithMySqlDriver extends StatesContract {
 
         @Override
         DataSource database() {
@@ -71,7 +72,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class OfTheArbiterByTheDriverOfMysql extends ArbiterContract {
+    class ArbiterWithMySqlDriver extends ArbiterContract {
 
         @Override
         DataSource database() {

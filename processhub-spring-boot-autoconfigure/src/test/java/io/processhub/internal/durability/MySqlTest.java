@@ -3,6 +3,7 @@ package io.processhub.internal.durability;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.support.MySqlServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Nested;
 class MySqlTest {
 
     @AutoClose
-    private static MySql server;
+    private static MySqlServer server;
 
     @AutoClose
     private static HikariDataSource serverPrepared;
@@ -24,7 +25,7 @@ class MySqlTest {
 
     @BeforeAll
     static void start() {
-        server = MySql.startOrSkip();
+        server = MySqlServer.startOrSkip();
         serverPrepared = server.pool("useServerPrepStmts=true&cachePrepStmts=true");
         affectedRows = server.pool("useAffectedRows=true&rewriteBatchedStatements=true");
     }

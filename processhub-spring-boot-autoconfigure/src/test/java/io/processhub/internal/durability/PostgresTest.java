@@ -9,6 +9,7 @@ import javax.sql.DataSource;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
+import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -26,11 +27,11 @@ import static org.awaitility.Awaitility.await;
 class PostgresTest {
 
     @AutoClose
-    private static Postgres postgres;
+    private static PostgresServer postgres;
 
     @BeforeAll
     static void start() {
-        postgres = Postgres.startOrSkip();
+        postgres = PostgresServer.startOrSkip();
     }
 
     /** Many applications enable this driver option for performance. */
@@ -54,7 +55,7 @@ class PostgresTest {
     }
 
     @Nested
-    class OfStatesByADriverThatRewritesBatches extends StatesContract {
+    class StatesWithRewrittenBatches extends StatesContract {
 
         @Override
         DataSource database() {
@@ -64,7 +65,7 @@ class PostgresTest {
     }
 
     @Nested
-    class OfTheRegistryByADriverThatRewritesBatches extends RegistryStoreContract {
+    class RegistryWithRewrittenBatches extends RegistryStoreContract {
 
         @Override
         DataSource database() {
@@ -74,7 +75,7 @@ class PostgresTest {
     }
 
     @Nested
-    class OfStates extends StatesContract {
+    class StatesWithDefaults extends StatesContract {
 
         @Override
         DataSource database() {
@@ -84,7 +85,7 @@ class PostgresTest {
     }
 
     @Nested
-    class OfTheArbiter extends ArbiterContract {
+    class ArbiterWithDefaults extends ArbiterContract {
 
         @Override
         DataSource database() {
@@ -94,7 +95,7 @@ class PostgresTest {
     }
 
     @Nested
-    class OfTheRegistry extends RegistryStoreContract {
+    class RegistryWithDefaults extends RegistryStoreContract {
 
         @Override
         DataSource database() {

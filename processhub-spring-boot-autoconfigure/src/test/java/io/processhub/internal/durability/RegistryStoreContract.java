@@ -16,13 +16,13 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Json;
-import io.processhub.LongRun;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
+import io.processhub.support.LongRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.LongRun;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcStates;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.LongRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

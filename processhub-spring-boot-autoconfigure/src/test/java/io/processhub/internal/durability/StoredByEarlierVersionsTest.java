@@ -21,8 +21,9 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
 import io.processhub.internal.protocol.ArbiterRecord;
-import io.processhub.internal.protocol.Effect.AskArbiter;
+import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.H2Databases;
 import org.h2.tools.RunScript;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,7 @@ class StoredByEarlierVersionsTest {
     private static final int BUCKETS = 1024;
 
     private static DataSource open(String script) throws Exception {
-        DataSource database = Databases.inMemory();
+        DataSource database = H2Databases.inMemory();
         try (Connection connection = database.getConnection();
                 Reader reader = new InputStreamReader(
                         Objects.requireNonNull(StoredByEarlierVersionsTest.class.getResourceAsStream(script)),
@@ -111,10 +112,10 @@ class StoredByEarlierVersionsTest {
         });
         JdbcArbiter arbiter = new JdbcArbiter(database, tables, HUB, Duration.ofSeconds(30));
         ArbiterRecord ruling = Objects
-            .requireNonNull(arbiter.ask(new AskArbiter(-1, null, Duration.ZERO)).toCompletableFuture().join());
+            .requireNonNull(arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)).toCompletableFuture().join());
         arbiter.release();
         assertThat(ruling.number()).isEqualTo(64105204104192L);
-        assertThat(ruling.electorate().letIn().values())
+        assertThat(ruling.voterSet().admitted().values())
             .containsExactly(new MemberId("127.0.0.1:5701#00000eb7b51d515e"));
     }
 

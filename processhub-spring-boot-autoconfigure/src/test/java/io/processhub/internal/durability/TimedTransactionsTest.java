@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
 import io.processhub.runtime.NotStoredException;
+import io.processhub.support.H2Databases;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class TimedTransactionsTest {
     @Test
     void isolationLevelIsNotQueriedWhenDefaultIsSufficient() {
         List<String> invoked = new CopyOnWriteArrayList<>();
-        DataSource database = new DelegatingDataSource(Databases.inMemory()) {
+        DataSource database = new DelegatingDataSource(H2Databases.inMemory()) {
 
             @Override
             public Connection getConnection() throws SQLException {

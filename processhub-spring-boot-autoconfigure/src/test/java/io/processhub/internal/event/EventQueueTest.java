@@ -18,7 +18,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class EventQueueTest {
 
-    private final List<Integer> heard = new CopyOnWriteArrayList<>();
+    private final List<Integer> received = new CopyOnWriteArrayList<>();
 
     @Test
     void aBlockedListenerIsLoggedWithItsStackAndLaterEventsFollowIt(CapturedOutput output) {
@@ -47,12 +47,12 @@ class EventQueueTest {
             begun.await();
             for (int i = 0; i < 10; i++) {
                 int number = i;
-                queue.add(() -> this.heard.add(number));
+                queue.add(() -> this.received.add(number));
             }
             release.countDown();
-            await().untilAsserted(() -> assertThat(this.heard).containsExactly(0, 1, 2));
-            queue.add(() -> this.heard.add(99));
-            await().untilAsserted(() -> assertThat(this.heard).containsExactly(0, 1, 2, 99));
+            await().untilAsserted(() -> assertThat(this.received).containsExactly(0, 1, 2));
+            queue.add(() -> this.received.add(99));
+            await().untilAsserted(() -> assertThat(this.received).containsExactly(0, 1, 2, 99));
         }
         assertThat(output.toString().lines().filter((line) -> line.contains("listeners are too slow"))).hasSize(1);
         assertThat(output).contains("listeners have missed 7 events");

@@ -23,7 +23,7 @@ class HooksTest {
 
     private Hooks hooks = new Hooks(Duration.ofMinutes(1));
 
-    private final Queue<String> heard = new ConcurrentLinkedQueue<>();
+    private final Queue<String> received = new ConcurrentLinkedQueue<>();
 
     @AfterEach
     void close() {
@@ -35,12 +35,12 @@ class HooksTest {
     }
 
     private Hook<ChildTakenOver> recording(String id) {
-        return Hook.of(id, ChildTakenOver.class, (event) -> this.heard.add(id + event.epoch()));
+        return Hook.of(id, ChildTakenOver.class, (event) -> this.received.add(id + event.epoch()));
     }
 
-    private void awaitHeard(String... expected) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.heard.size() >= expected.length);
-        assertThat(this.heard).containsExactly(expected);
+    private void awaitReceived(String... expected) {
+        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.size() >= expected.length);
+        assertThat(this.received).containsExactly(expected);
     }
 
     @Test
@@ -52,16 +52,16 @@ class HooksTest {
         assertThat(this.hooks.hooks()).extracting(Hook::id).containsExactly("high", "a", "b", "low");
         this.hooks.accept(event(1));
         this.hooks.accept(event(2));
-        awaitHeard("high1", "a1", "b1", "low1", "high2", "a2", "b2", "low2");
+        awaitReceived("high1", "a1", "b1", "low1", "high2", "a2", "b2", "low2");
     }
 
     @Test
     void hookReceivesOnlyEventsOfItsType() {
         this.hooks.register(recording("some"));
-        this.hooks.register(Hook.of("all", ProcessHubEvent.class, (event) -> this.heard.add(event.toString())));
+        this.hooks.register(Hook.of("all", ProcessHubEvent.class, (event) -> this.received.add(event.toString())));
         this.hooks.accept(new QuorumLost(1, 2));
         this.hooks.accept(event(1));
-        awaitHeard("QuorumLost[visible=1, required=2]", "some1", event(1).toString());
+        awaitReceived("QuorumLost[visible=1, required=2]", "some1", event(1).toString());
     }
 
     @Test
@@ -96,7 +96,7 @@ class HooksTest {
         this.hooks.register(recording("a"));
         this.hooks.accept(event(1));
         this.hooks.accept(event(2));
-        awaitHeard("a1", "a2");
+        awaitReceived("a1", "a2");
         assertThat(this.hooks.failures("broken")).isEqualTo(2);
         assertThat(this.hooks.failures("a")).isZero();
     }
@@ -108,7 +108,7 @@ class HooksTest {
         this.hooks.register(recording("a"));
         this.hooks.accept(event(1));
         this.hooks.accept(event(2));
-        awaitHeard("a1", "a2");
+        awaitReceived("a1", "a2");
         assertThat(this.hooks.failures("slow")).isPositive();
     }
 
@@ -120,16 +120,16 @@ class HooksTest {
             while (release.getCount() > 0) {
                 Thread.onSpinWait();
             }
-            this.heard.add("deaf" + event.epoch());
+            this.received.add("deaf" + event.epoch());
         }).priority(1));
         this.hooks.register(recording("a"));
         for (int i = 0; i < 500; i++) {
             this.hooks.accept(event(i));
         }
-        await().atMost(Duration.ofSeconds(60)).until(() -> this.heard.contains("a499"));
-        assertThat(this.heard).hasSize(500);
+        await().atMost(Duration.ofSeconds(60)).until(() -> this.received.contains("a499"));
+        assertThat(this.received).hasSize(500);
         release.countDown();
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.heard.contains("deaf499"));
+        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("deaf499"));
     }
 
     @Test
@@ -140,7 +140,7 @@ class HooksTest {
         patient.register(Hook.of("once", ChildTakenOver.class, (event) -> {
             running.countDown();
             release.await();
-            this.heard.add("once" + event.epoch());
+            this.received.add("once" + event.epoch());
         }));
         patient.register(recording("a"));
         patient.accept(event(1));
@@ -148,7 +148,7 @@ class HooksTest {
         assertThat(running.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(patient.cancel("once")).isTrue();
         release.countDown();
-        awaitHeard("once1", "a1", "a2");
+        awaitReceived("once1", "a1", "a2");
         patient.close();
     }
 
@@ -158,7 +158,7 @@ class HooksTest {
         this.hooks.register(recording("second"));
         this.hooks.register(recording("third"));
         this.hooks.accept(event(1));
-        awaitHeard("third1");
+        awaitReceived("third1");
     }
 
     @Test
@@ -172,7 +172,7 @@ class HooksTest {
         await().atMost(Duration.ofSeconds(30))
             .until(() -> this.hooks.hooks().stream().map(Hook::id).toList().equals(List.of("child")));
         this.hooks.accept(event(2));
-        awaitHeard("child2");
+        awaitReceived("child2");
     }
 
 }

@@ -31,14 +31,14 @@ class RegistryEventsTest {
 
     @Test
     void listenerForRegistryEventSubscribesToIt() {
-        assertThat(wants(OfRows.class, RegistryInserted.class)).isTrue();
-        assertThat(wants(OfRows.class, RegistryRemoved.class)).isFalse();
+        assertThat(wants(InsertListener.class, RegistryInserted.class)).isTrue();
+        assertThat(wants(InsertListener.class, RegistryRemoved.class)).isFalse();
     }
 
     @Test
     void listenerForAllHubEventsSubscribes() {
-        assertThat(wants(OfAll.class, RegistryInserted.class)).isTrue();
-        assertThat(wants(OfAll.class, RegistryRemoved.class)).isTrue();
+        assertThat(wants(HubEventListener.class, RegistryInserted.class)).isTrue();
+        assertThat(wants(HubEventListener.class, RegistryRemoved.class)).isTrue();
     }
 
     @Test
@@ -49,19 +49,19 @@ class RegistryEventsTest {
 
     @Test
     void unrelatedAndCatchAllListenersDoNotSubscribe() {
-        assertThat(wants(OfOthers.class, RegistryInserted.class)).isFalse();
-        assertThat(wants(OfAnything.class, RegistryInserted.class)).isFalse();
+        assertThat(wants(TakeoverListener.class, RegistryInserted.class)).isFalse();
+        assertThat(wants(CatchAllListener.class, RegistryInserted.class)).isFalse();
         assertThat(wants(Untyped.class, RegistryInserted.class)).isFalse();
     }
 
     @Test
     void otherEventsAreAlwaysPublished() {
-        assertThat(wants(OfAnything.class, ChildTakenOver.class)).isTrue();
+        assertThat(wants(CatchAllListener.class, ChildTakenOver.class)).isTrue();
     }
 
     @Test
     void listenerInParentContextSubscribes() {
-        try (AnnotationConfigApplicationContext parent = new AnnotationConfigApplicationContext(OfRows.class);
+        try (AnnotationConfigApplicationContext parent = new AnnotationConfigApplicationContext(InsertListener.class);
                 AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.setParent(parent);
             context.register(OnlyHub.class);
@@ -73,12 +73,12 @@ class RegistryEventsTest {
     @Test
     void unsubscribedEventIsNotPublished() throws InterruptedException {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(OnlyHub.class,
-                OfAnything.class)) {
+                CatchAllListener.class)) {
             EventRelay relay = context.getBean(EventRelay.class);
             relay.accept(new RegistryRemoved(ChildKey.of("a")));
             relay.accept(new ChildTakenOver(ChildKey.of("a"), 1));
             relay.destroy();
-            assertThat(context.getBean(OfAnything.class).heard).hasValue(1);
+            assertThat(context.getBean(CatchAllListener.class).received).hasValue(1);
         }
     }
 
@@ -91,7 +91,7 @@ class RegistryEventsTest {
 
     }
 
-    static class OfRows {
+    static class InsertListener {
 
         @EventListener
         void on(RegistryInserted event) {
@@ -99,7 +99,7 @@ class RegistryEventsTest {
 
     }
 
-    static class OfAll {
+    static class HubEventListener {
 
         @EventListener
         void on(ProcessHubEvent event) {
@@ -107,7 +107,7 @@ class RegistryEventsTest {
 
     }
 
-    static class OfOthers {
+    static class TakeoverListener {
 
         @EventListener
         void on(ChildTakenOver event) {
@@ -115,14 +115,14 @@ class RegistryEventsTest {
 
     }
 
-    static class OfAnything {
+    static class CatchAllListener {
 
-        final AtomicInteger heard = new AtomicInteger();
+        final AtomicInteger received = new AtomicInteger();
 
         @EventListener
         void on(Object event) {
             if (event instanceof ProcessHubEvent) {
-                this.heard.incrementAndGet();
+                this.received.incrementAndGet();
             }
         }
 

@@ -23,7 +23,7 @@ import static org.awaitility.Awaitility.await;
 class MemberPortProbeTest {
 
     /** Start a server that sends the same text on every connection. */
-    private static ServerSocket somebody(String address, String word) throws IOException {
+    private static ServerSocket serverSending(String address, String word) throws IOException {
         ServerSocket socket = new ServerSocket(0, 5, InetAddress.ofLiteral(address));
         Thread.startVirtualThread(() -> {
             while (!socket.isClosed()) {
@@ -45,15 +45,15 @@ class MemberPortProbeTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void nonMemberPortIsExcludedAndLoggedOnce(CapturedOutput output) throws IOException {
-        try (ServerSocket member = somebody("127.0.0.1", "HZC");
-                ServerSocket another = somebody("::1", "HZC");
-                ServerSocket stranger = somebody("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
+        try (ServerSocket member = serverSending("127.0.0.1", "HZC");
+                ServerSocket another = serverSending("::1", "HZC");
+                ServerSocket stranger = serverSending("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
             Address absent = new Address("127.0.0.1", FreePorts.first(1));
             List<Address> all = List.of(address(member), address(another), address(stranger), absent);
             MemberPortProbe probe = new MemberPortProbe();
-            assertThat(probe.withoutStrangers(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
+            assertThat(probe.candidates(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
                     address(another), absent);
-            assertThat(probe.withoutStrangers(all, Duration.ZERO)).hasSize(3);
+            assertThat(probe.candidates(all, Duration.ZERO)).hasSize(3);
             await().untilAsserted(
                     () -> assertThat(output).containsOnlyOnce("on port " + stranger.getLocalPort() + " of 127.0.0.1"));
         }
@@ -81,7 +81,7 @@ class MemberPortProbeTest {
                 }
             });
             MemberPortProbe probe = new MemberPortProbe(50);
-            assertThat(probe.withoutStrangers(List.of(address(member)), Duration.ofSeconds(30)))
+            assertThat(probe.candidates(List.of(address(member)), Duration.ofSeconds(30)))
                 .containsExactly(address(member));
             assertThat(unanswered).hasSize(2);
         }

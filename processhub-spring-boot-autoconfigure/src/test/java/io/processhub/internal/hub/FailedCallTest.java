@@ -63,8 +63,9 @@ class FailedCallTest {
         }
         child.stop();
         child.end().get(30, TimeUnit.SECONDS);
-        assertThat(output.getOut().lines().filter((line) -> line.contains("Child reader-7 threw an exception while handling ")))
-            .hasSize(1);
+        assertThat(output.getOut()
+            .lines()
+            .filter((line) -> line.contains("Child reader-7 threw an exception while handling "))).hasSize(1);
         assertThat(output).containsOnlyOnce("Caused by: java.io.IOException: disk full of holes")
             .contains("BrokenReader.read(");
     }

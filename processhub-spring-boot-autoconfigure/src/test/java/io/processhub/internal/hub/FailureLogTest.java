@@ -20,10 +20,10 @@ class FailureLogTest {
         AtomicLong now = new AtomicLong();
         FailureLog log = new FailureLog("feeds", now::get);
         for (int i = 0; i < 2000; i++) {
-            log.add(new Effect.Report("the migration strategy failed", new IllegalStateException("attempt " + i)));
+            log.add(new Effect.LogFailure("the migration strategy failed", new IllegalStateException("attempt " + i)));
             now.addAndGet(Duration.ofMillis(10).toNanos());
         }
-        log.add(new Effect.Report("a timer failed", new IllegalStateException("another one")));
+        log.add(new Effect.LogFailure("a timer failed", new IllegalStateException("another one")));
         assertThat(output.getOut().lines().filter((line) -> line.contains("Hub feeds: "))).satisfiesExactly(
                 (line) -> assertThat(line).endsWith("Hub feeds: the migration strategy failed; the hub continues"),
                 (line) -> assertThat(line)

@@ -41,7 +41,7 @@ class MailboxThreadsTest {
     private final CallReplies replies = new CallReplies() {
 
         @Override
-        public void taken(ChildKey key, long batch, boolean inTurn) {
+        public void accepted(ChildKey key, long batch, boolean inTurn) {
         }
 
         @Override
@@ -49,7 +49,7 @@ class MailboxThreadsTest {
         }
 
         @Override
-        public void answered(ChildKey key, long number, CallResult outcome) {
+        public void completed(ChildKey key, long number, CallResult outcome) {
             MailboxThreadsTest.this.answered.add(number);
         }
 

@@ -20,26 +20,27 @@ class MinMembersBarrierTest {
 
     private final AtomicInteger members = new AtomicInteger(1);
 
-    private final AtomicInteger tellings = new AtomicInteger();
+    private final AtomicInteger notifications = new AtomicInteger();
 
     @Test
     void doesNotWaitWhenOneMemberIsEnough(CapturedOutput output) {
-        MinMembersBarrier gathering = gathering(1, LONG);
+        MinMembersBarrier gathering = barrier(1, LONG);
         gathering.start();
         assertThat(gathering.isRunning()).isTrue();
         assertThat(output).doesNotContain("members before starting children");
-        assertThat(this.tellings).hasValue(0);
+        assertThat(this.notifications).hasValue(0);
         gathering.stop();
         assertThat(gathering.isRunning()).isFalse();
     }
 
     @Test
     void waitsUntilEnoughMembersHaveJoined(CapturedOutput output) {
-        Thread starting = Thread.ofVirtual().start(gathering(3, LONG)::start);
+        Thread starting = Thread.ofVirtual().start(barrier(3, LONG)::start);
         await().atMost(LONG)
             .until(() -> output.getOut().contains("Waiting for 3 members before starting children (1 connected"));
         this.members.set(2);
-        await().atMost(LONG).untilAsserted(() -> assertThat(this.tellings).as("liveness notifications").hasValue(1));
+        await().atMost(LONG)
+            .untilAsserted(() -> assertThat(this.notifications).as("liveness notifications").hasValue(1));
         assertThat(starting.isAlive()).isTrue();
         this.members.set(3);
         await().atMost(LONG).until(() -> !starting.isAlive());
@@ -48,7 +49,7 @@ class MinMembersBarrierTest {
 
     @Test
     void stopsWaitingAfterTimeout(CapturedOutput output) {
-        gathering(2, Duration.ofMillis(50)).start();
+        barrier(2, Duration.ofMillis(50)).start();
         assertThat(output)
             .contains("Only 1 of 2 members are connected after PT0.05S. Starting children without the others");
     }
@@ -56,17 +57,17 @@ class MinMembersBarrierTest {
     @Test
     void interruptAbortsStartup() {
         Thread.currentThread().interrupt();
-        assertThatIllegalStateException().isThrownBy(gathering(2, LONG)::start);
+        assertThatIllegalStateException().isThrownBy(barrier(2, LONG)::start);
         assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
     void startsBeforeHub() {
-        assertThat(gathering(1, LONG).getPhase()).isLessThan(HubLifecycle.PHASE);
+        assertThat(barrier(1, LONG).getPhase()).isLessThan(HubLifecycle.PHASE);
     }
 
-    private MinMembersBarrier gathering(int enough, Duration longest) {
-        return new MinMembersBarrier(this.members::get, enough, longest, this.tellings::incrementAndGet);
+    private MinMembersBarrier barrier(int enough, Duration longest) {
+        return new MinMembersBarrier(this.members::get, enough, longest, this.notifications::incrementAndGet);
     }
 
 }

@@ -7,11 +7,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-import io.processhub.LongRun;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.autoconfigure.TestJvm;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.ChaosHubs;
+import io.processhub.support.ClientWorkload;
+import io.processhub.support.LongRun;
+import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,9 +23,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests the scenario of {@link HeldUpMemberTest} with a real JVM and uncontrolled timing.
- * The JVM is suspended for longer than its lease, briefly resumed and suspended again
- * while its children receive calls.
+ * Tests the scenario of {@link PausedMemberClusterTest} with a real JVM and uncontrolled
+ * timing. The JVM is suspended for longer than its lease, briefly resumed and suspended
+ * again while its children receive calls.
  */
 @Tag("long")
 class PausedJvmTest {
@@ -36,12 +38,12 @@ class PausedJvmTest {
 
     private static final String TWO_PAUSES = "for i in 1 2; do kill -STOP $0; sleep 1.3; kill -CONT $0; sleep 0.04; done";
 
-    private final Customers customers = new Customers();
+    private final ClientWorkload workload = new ClientWorkload();
 
     @Test
     void allChildrenRespondAfterEachDoublePause(@TempDir Path directory) throws Exception {
-        int port = FreePorts.first(RestlessHubs.PORTS);
-        try (RestlessHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
+        int port = FreePorts.first(ChaosHubs.PORTS);
+        try (ChaosHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
             ProcessHubTemplate caller = hubs.join().template;
             hubs.join();
             Process paused = TestJvm.start(Paused.class, List.of(), List.of(), directory.resolve("log"),
@@ -49,8 +51,8 @@ class PausedJvmTest {
             try {
                 await().atMost(Duration.ofMinutes(2))
                     .until(() -> caller.quorum().held() && caller.quorum().visible() == 3);
-                this.customers.start(caller, CHILDREN, SOON).join().orThrow();
-                clock.scheduleWithFixedDelay(() -> this.customers.call(caller), 0, 200, TimeUnit.MILLISECONDS);
+                this.workload.start(caller, CHILDREN, SOON).join().orThrow();
+                clock.scheduleWithFixedDelay(() -> this.workload.call(caller), 0, 200, TimeUnit.MILLISECONDS);
                 for (int i = 0; i < TIMES; i++) {
                     await("the other JVM has its share").atMost(Duration.ofMinutes(2))
                         .until(() -> hubs.members()
@@ -60,9 +62,10 @@ class PausedJvmTest {
                     assertThat(
                             new ProcessBuilder("sh", "-ec", TWO_PAUSES, String.valueOf(paused.pid())).start().waitFor())
                         .isZero();
-                    awaitAnswers(caller);
+                    awaitResponses(caller);
                 }
-                System.out.println("Figures of " + TIMES + " double pauses: " + this.customers.answers() + " answers");
+                System.out
+                    .println("Figures of " + TIMES + " double pauses: " + this.workload.successfulCalls() + " answers");
             }
             finally {
                 paused.destroyForcibly();
@@ -70,15 +73,15 @@ class PausedJvmTest {
         }
     }
 
-    private void awaitAnswers(ProcessHubTemplate caller) {
+    private void awaitResponses(ProcessHubTemplate caller) {
         await().atMost(SOON)
             .untilAsserted(
-                    () -> assertThat(this.customers.counts(caller, this.customers.running(), Duration.ofSeconds(2)))
+                    () -> assertThat(this.workload.counts(caller, this.workload.running(), Duration.ofSeconds(2)))
                         .hasSize(CHILDREN));
     }
 
-    private static RestlessHubs hubs(int port) {
-        return new RestlessHubs(new Singularity(), new MajorityQuorum(3, true), port);
+    private static ChaosHubs hubs(int port) {
+        return new ChaosHubs(new Singularity(), new MajorityQuorum(3, true), port);
     }
 
     /**
@@ -88,7 +91,7 @@ class PausedJvmTest {
     static final class Paused {
 
         public static void main(String[] args) throws Exception {
-            try (RestlessHubs hubs = hubs(Integer.parseInt(args[0]))) {
+            try (ChaosHubs hubs = hubs(Integer.parseInt(args[0]))) {
                 hubs.join();
                 System.in.readAllBytes();
             }

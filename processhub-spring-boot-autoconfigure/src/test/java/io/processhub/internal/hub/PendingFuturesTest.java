@@ -8,25 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class PendingFuturesTest {
 
-    private final RuntimeException gone = new IllegalStateException("the hub has stopped");
+    private final RuntimeException hubStopped = new IllegalStateException("the hub has stopped");
 
-    private final PendingFutures<String> answers = new PendingFutures<>(Runnable::run);
+    private final PendingFutures<String> futures = new PendingFutures<>(Runnable::run);
 
     @Test
     void futureIsCompletedOnlyOnce() {
-        PendingFutures.Call<String> call = this.answers.begin();
-        this.answers.complete(call.number(), "yes");
-        this.answers.complete(call.number(), "no");
-        this.answers.failAll(this.gone);
+        PendingFutures.Call<String> call = this.futures.begin();
+        this.futures.complete(call.number(), "yes");
+        this.futures.complete(call.number(), "no");
+        this.futures.failAll(this.hubStopped);
         assertThat(call.future()).isCompletedWithValue("yes");
     }
 
     @Test
     void failAllFailsPendingAndLaterFutures() {
-        CompletableFuture<String> before = this.answers.begin().future();
-        this.answers.failAll(this.gone);
+        CompletableFuture<String> before = this.futures.begin().future();
+        this.futures.failAll(this.hubStopped);
         assertThat(before).isCompletedExceptionally();
-        assertThat(this.answers.begin().future()).isCompletedExceptionally();
+        assertThat(this.futures.begin().future()).isCompletedExceptionally();
     }
 
 }

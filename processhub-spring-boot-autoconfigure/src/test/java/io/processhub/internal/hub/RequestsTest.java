@@ -26,6 +26,7 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.TestChildTypes;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,13 +48,13 @@ class RequestsTest {
 
     private final RegistryView view = new RegistryView();
 
-    private final Gate gate = new Gate("hub", SELF,
+    private final RequestGate gate = new RequestGate("hub", SELF,
             new HubCoordinator(
                     new HubSettings("hub", new ConsistentHashing(), new Singularity(), new ColdSwap(), new PubSub(),
                             new Divergence(), LeaseSettings.DEFAULT, RestartPolicy.DEFAULT),
                     new Member(SELF, "node-a", "a"), this.view, (kind) -> true, 0));
 
-    private final Requests requests = new Requests("hub", this.gate, new Workers(), this.view, Runnable::run,
+    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), this.view, Runnable::run,
             this.signals::add);
 
     @BeforeEach

@@ -13,16 +13,16 @@ import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.internal.child.ChildState;
 import io.processhub.internal.child.ExecutionState;
-import io.processhub.internal.child.LeaseEnd;
+import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.runtime.MemoryStateStore;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.MemoryStateStore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +39,7 @@ class UnreadableStateTest {
     private final MemoryStateStore store = new MemoryStateStore();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateKeeping(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
 
     /** Has only a private constructor, like a class that is created by a builder. */
     static final class Built {
@@ -73,7 +73,8 @@ class UnreadableStateTest {
             .withMessageContaining("cannot be read as " + Count.class.getName())
             .withMessageContaining("many")
             .withMessageContaining("it is retained until");
-        assertThat(new String(Objects.requireNonNull(kept()), StandardCharsets.UTF_8)).isEqualTo(OF_ANOTHER_VERSION);
+        assertThat(new String(Objects.requireNonNull(storedBytes()), StandardCharsets.UTF_8))
+            .isEqualTo(OF_ANOTHER_VERSION);
     }
 
     @Test
@@ -83,17 +84,18 @@ class UnreadableStateTest {
         assertThat(counting.imported).isEmpty();
         state.checkpoint(new Count(1));
         state.end();
-        assertThat(new String(Objects.requireNonNull(kept()), StandardCharsets.UTF_8)).isEqualTo("{\"count\":1}");
+        assertThat(new String(Objects.requireNonNull(storedBytes()), StandardCharsets.UTF_8))
+            .isEqualTo("{\"count\":1}");
     }
 
-    private byte @Nullable [] kept() {
+    private byte @Nullable [] storedBytes() {
         return Objects.requireNonNull(this.store.find(KEY)).bytes();
     }
 
     private ChildState begin(Counting bean) throws InterruptedException {
         this.store.write(KEY, new StoredState(1, 1, 1, OF_ANOTHER_VERSION.getBytes(StandardCharsets.UTF_8)));
         MonotonicClock clock = new MonotonicClock();
-        LeaseEnd lease = new LeaseEnd(clock, false, Duration.ZERO);
+        LeaseDeadline lease = new LeaseDeadline(clock, false, Duration.ZERO);
         lease.renew(clock.instant().plus(Duration.ofDays(1)));
         ChildState state = new ChildState(new StateClaim(KEY, 1, 1), this.checkpoints,
                 new ExecutionState(lease, Thread.currentThread(), () -> {

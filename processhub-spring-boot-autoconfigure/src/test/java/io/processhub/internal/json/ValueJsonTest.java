@@ -14,7 +14,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.processhub.ChildKey;
 import io.processhub.Json;
 import io.processhub.internal.child.IncomingArguments;
-import io.processhub.internal.state.StateBytes;
+import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.type.ArgsJson;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class ValueJsonTest {
     @MethodSource("samples")
     void stateSurvivesRoundTrip(Field sample) {
         Object value = ValueSamples.value(sample);
-        StateBytes states = new StateBytes(new JsonStateSerializer(), 100_000);
+        StateCodec states = new StateCodec(new JsonStateSerializer(), 100_000);
         ChildKey key = new ChildKey("a");
         Type type = sample.getGenericType();
         assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);
@@ -65,7 +65,7 @@ class ValueJsonTest {
         Type[] types = { sample.getGenericType() };
         IncomingArguments near = IncomingArguments.of(new Object[] { value }, types, JSON, true);
         assertThat(near.values(types)).containsExactly(value);
-        assertThat(new IncomingArguments.Written(near.text(), JSON).values(types)).containsExactly(value);
+        assertThat(new IncomingArguments.Serialized(near.text(), JSON).values(types)).containsExactly(value);
     }
 
     @ParameterizedTest
@@ -77,7 +77,7 @@ class ValueJsonTest {
     }
 
     static Stream<Object> refused() {
-        return RefusedValues.all();
+        return LossyValues.all();
     }
 
     @ParameterizedTest
@@ -128,8 +128,8 @@ class ValueJsonTest {
     void errorExplainsWhyClassCannotBeInstantiated() {
         Map<Object, String> needs = Map.of(new Offered(new Offered(null)),
                 "Priced is abstract and has no type information (expected: a sealed interface, ",
-                new Built(new Built.Builder()), "Built cannot be created from JSON (expected: a record, or ", new Inner(),
-                "Inner cannot be created without an enclosing instance (expected: a static class)");
+                new Built(new Built.Builder()), "Built cannot be created from JSON (expected: a record, or ",
+                new Inner(), "Inner cannot be created without an enclosing instance (expected: a static class)");
         needs.forEach((value, message) -> assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(message));

@@ -21,12 +21,12 @@ class MoveQueueTest {
     private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
     private void want(String prefix, int count, MemberId target) {
-        IntStream.range(0, count).forEach((i) -> this.moves.want(ChildKey.of(prefix + i), target, NOW));
+        IntStream.range(0, count).forEach((i) -> this.moves.enqueue(ChildKey.of(prefix + i), target, NOW));
     }
 
     /** Record that the child was transferred to the new member. */
     private void leave(ChildKey key) {
-        this.moves.gone(key, NEWCOMER, NOW.plusSeconds(3));
+        this.moves.awaitArrival(key, NEWCOMER, NOW.plusSeconds(3));
         this.moves.end(key);
     }
 

@@ -9,8 +9,8 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.redundancy.Singularity;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests member a, which joined after b and has different settings. */
@@ -26,7 +26,7 @@ class EffectiveSettingsTest {
      * Resolves only the strategy named {@code ring}, as a member can resolve only its own
      * beans.
      */
-    private final EffectiveSettings agreement = new EffectiveSettings(this.member,
+    private final EffectiveSettings effectiveSettings = new EffectiveSettings(this.member,
             new SharedSettings(Map.of("strategy", "ring", "nodes", "64"), (theirs) -> {
                 if ("ring".equals(theirs.get("strategy"))) {
                     return this.others;
@@ -35,15 +35,15 @@ class EffectiveSettingsTest {
             }), this.own);
 
     private List<String> meet(Member eldest, Map<String, String> settings) {
-        MembershipView directory = this.member.directory();
+        MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
         directory.profile(eldest.id(), new MemberProfile(settings, null));
-        this.agreement.membersChanged();
+        this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
             .stream()
-            .filter(Effect.Warning.class::isInstance)
+            .filter(Effect.LogWarning.class::isInstance)
             .map(Object::toString)
             .toList();
     }
@@ -53,45 +53,47 @@ class EffectiveSettingsTest {
         assertThat(meet(B, Map.of("strategy", "ring", "nodes", "32"))).singleElement()
             .asString()
             .contains("nodes is 64 here and 32 on " + B.name());
-        assertThat(this.agreement.strategies()).isSameAs(this.others);
+        assertThat(this.effectiveSettings.strategies()).isSameAs(this.others);
         assertThat(meet(B.withStatus(Member.Status.DRAINING), Map.of("strategy", "ring", "nodes", "32"))).isEmpty();
-        assertThat(this.agreement.strategies()).isSameAs(this.own);
+        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
     }
 
     @Test
     void warnsAndUsesOwnSettingsIfTheOldestMembersStrategyIsUnknown() {
         assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
-            .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings", "there is no strategy bean of b"));
-        assertThat(this.agreement.strategies()).isSameAs(this.own);
+            .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings",
+                    "there is no strategy bean of b"));
+        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
     }
 
     @Test
     void memberThatPublishesNoSettingsIsAssumedToAgree() {
         assertThat(meet(B, Map.of())).isEmpty();
-        assertThat(this.agreement.strategies()).isSameAs(this.own);
-        assertThat(this.agreement.differences()).isEmpty();
+        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
+        assertThat(this.effectiveSettings.differences()).isEmpty();
     }
 
     @Test
     void pauseIsLoggedOnceAndNamesMembersThatDoNotSupportIt() {
         meet(B, Map.of());
-        this.agreement.pauseMoves(true);
-        assertThat(told()).hasSize(2).anySatisfy((line) -> assertThat(line).contains("earlier version", B.name()));
-        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true)))).isTrue();
-        assertThat(this.agreement.areMovesPaused()).isTrue();
-        assertThat(told()).isEmpty();
+        this.effectiveSettings.pauseMoves(true);
+        assertThat(logged()).hasSize(2).anySatisfy((line) -> assertThat(line).contains("earlier version", B.name()));
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true))))
+            .isTrue();
+        assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
+        assertThat(logged()).isEmpty();
     }
 
     /** Joining members also receive pauses that ended long ago. */
     @Test
     void endedPauseIsNotLogged() {
-        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(5, false)))).isTrue();
-        assertThat(told()).isEmpty();
-        assertThat(this.agreement.hear(new MemberProfile(Map.of(), new MovePause(4, true)))).isFalse();
-        assertThat(this.agreement.areMovesPaused()).isFalse();
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(5, false)))).isTrue();
+        assertThat(logged()).isEmpty();
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(4, true)))).isFalse();
+        assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 
-    private List<String> told() {
+    private List<String> logged() {
         return this.member.outbox().take((rows) -> List.of()).stream().map(Object::toString).toList();
     }
 

@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.LongRun;
-import io.processhub.Seeds;
+import io.processhub.support.LongRun;
+import io.processhub.support.RandomRecords;
+import io.processhub.support.Seeds;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -77,13 +78,13 @@ class RegistryCommandPropertiesTest {
 
     @Test
     void everyEpochThatIsGrantedIsGreaterThanAllBefore() {
-        Seeds.play(300, (seed) -> {
-            RandomRows random = new RandomRows(seed);
+        Seeds.run(300, (seed) -> {
+            RandomRecords random = new RandomRecords(seed);
             ChildRecord row = null;
             long last = 0;
             for (int i = 0; i < 200; i++) {
                 ChildRecord before = row;
-                row = random.dailyCommand("k", row).apply(row);
+                row = random.regularCommand("k", row).apply(row);
                 for (Claim claim : (row == null) ? List.<Claim>of() : row.claims()) {
                     if (before == null || before.claimOf(claim.member()) == null
                             || before.claimOf(claim.member()).epoch() != claim.epoch()) {
@@ -107,7 +108,7 @@ class RegistryCommandPropertiesTest {
     }
 
     private static void forManyCases(BiConsumer<@Nullable ChildRecord, RegistryCommand> check) {
-        RandomRows random = new RandomRows(Seeds.one());
+        RandomRecords random = new RandomRecords(Seeds.one());
         for (int i = 0; i < CASES; i++) {
             ChildRecord row = (random.random().nextInt(8) == 0) ? null : random.row("k");
             check.accept(row, random.command("k", row));

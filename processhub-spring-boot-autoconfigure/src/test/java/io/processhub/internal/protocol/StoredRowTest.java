@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.spec;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class StoredRowTest {
@@ -24,12 +24,13 @@ class StoredRowTest {
     @CsvSource({ "2048, 7, 0, false", "3071, 7, 0, false", "3072, 7, 0, true", "2047, 7, 0, true", "2048, 8, 0, true",
             "2048, 7, 99, true" })
     void startsStopsAndNewEpochBlocksArePersisted(long epoch, long startId, long removedAt, boolean differs) {
-        assertThat(StoredRow.differs(row(2048, 1, 7, 0), row(epoch, 2, startId, removedAt))).isEqualTo(differs);
+        assertThat(DurableRecords.mustPersist(row(2048, 1, 7, 0), row(epoch, 2, startId, removedAt)))
+            .isEqualTo(differs);
     }
 
     @Test
     void newChildIsPersisted() {
-        assertThat(StoredRow.differs(null, row(2048, 1, 7, 0))).isTrue();
+        assertThat(DurableRecords.mustPersist(null, row(2048, 1, 7, 0))).isTrue();
     }
 
     /**
@@ -40,13 +41,13 @@ class StoredRowTest {
     @CsvSource({ "2048", "2049", "3071", "0", "4503599627370496" })
     void restoredRecordContinuesAboveEveryUnpersistedEpoch(long stored) {
         long granted = stored;
-        while (!StoredRow.differs(row(stored, 1, 7, 0), row(granted + 1, 2, 7, 0))) {
+        while (!DurableRecords.mustPersist(row(stored, 1, 7, 0), row(granted + 1, 2, 7, 0))) {
             granted++;
         }
-        ChildRecord recovered = StoredRow.recovered(spec(0), stored, 1, 7, 0, 0);
-        assertThat(StoredRow.nextEpoch(recovered, 0)).isGreaterThan(granted);
-        assertThat(StoredRow.nextEpoch(recovered, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
-        assertThat(StoredRow.nextEpoch(row(stored, 1, 7, 0), Long.MAX_VALUE)).isEqualTo(stored + 1);
+        ChildRecord recovered = DurableRecords.recovered(spec(0), stored, 1, 7, 0, 0);
+        assertThat(DurableRecords.nextEpoch(recovered, 0)).isGreaterThan(granted);
+        assertThat(DurableRecords.nextEpoch(recovered, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        assertThat(DurableRecords.nextEpoch(row(stored, 1, 7, 0), Long.MAX_VALUE)).isEqualTo(stored + 1);
     }
 
     /**
@@ -55,20 +56,20 @@ class StoredRowTest {
      */
     @Test
     void restoredRecordIsStillRecognizedAfterASpecChange() {
-        ChildRecord recovered = StoredRow.recovered(spec(0), 2048, 5, 7, 0, 0);
+        ChildRecord recovered = DurableRecords.recovered(spec(0), 2048, 5, 7, 0, 0);
         assertThat(new RegistryCommand.ChangeSpec(spec(0).tag("changed"), 9).apply(recovered))
-            .satisfies((row) -> assertThat(StoredRow.isRecovered(row)).isTrue())
+            .satisfies((row) -> assertThat(DurableRecords.isRecovered(row)).isTrue())
             .satisfies((row) -> assertThat(row.isNewerThan(recovered)).isTrue());
     }
 
     @Test
     void restoredRecordIsOlderThanAnyOfItsEpochUnlessTheChildWasStopped() {
-        ChildRecord recovered = StoredRow.recovered(spec(0), 2048, 5, 7, 0, 0);
+        ChildRecord recovered = DurableRecords.recovered(spec(0), 2048, 5, 7, 0, 0);
         assertThat(recovered.claims()).isEmpty();
-        assertThat(StoredRow.isRecovered(recovered)).isTrue();
+        assertThat(DurableRecords.isRecovered(recovered)).isTrue();
         assertThat(row(2048, 0, 7, 0).isNewerThan(recovered)).isTrue();
-        ChildRecord stopped = StoredRow.recovered(spec(0), 2048, 5, 7, 99, 0);
-        assertThat(StoredRow.isRecovered(stopped)).isFalse();
+        ChildRecord stopped = DurableRecords.recovered(spec(0), 2048, 5, 7, 99, 0);
+        assertThat(DurableRecords.isRecovered(stopped)).isFalse();
         assertThat(stopped.isNewerThan(row(2048, 4, 7, 0))).isTrue();
     }
 

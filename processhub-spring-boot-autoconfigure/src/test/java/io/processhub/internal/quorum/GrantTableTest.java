@@ -27,9 +27,9 @@ class GrantTableTest {
 
     private static final MemberId EVE = new MemberId("eve#1");
 
-    private static final Duration PATIENCE = Duration.ofMillis(1050);
+    private static final Duration RESERVATION_TIMEOUT = Duration.ofMillis(1050);
 
-    private final GrantTable table = new GrantTable(PATIENCE);
+    private final GrantTable table = new GrantTable(RESERVATION_TIMEOUT);
 
     private final Map<MemberId, Long> versions = new HashMap<>();
 
@@ -37,7 +37,7 @@ class GrantTableTest {
 
     private long sequence;
 
-    private Map<ChildKey, VotingMessage.Refusal> ask(MemberId asker, MemberId holder, long epoch) {
+    private Map<ChildKey, VotingMessage.GrantRejection> ask(MemberId asker, MemberId holder, long epoch) {
         return this.table.grant(
                 new VotingMessage.GrantRequest(asker, "", ++this.sequence, Term.NONE, null, holder, Map.of(KEY, epoch)),
                 this.now);
@@ -77,7 +77,7 @@ class GrantTableTest {
         this.versions.remove(ANN);
         renew(ANN, Map.of());
         assertThat(grants(BOB, 7)).as("the pending request is still reserved").isFalse();
-        this.now = this.now.plus(PATIENCE);
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
         renew(ANN, Map.of());
         assertThat(grants(BOB, 7)).isTrue();
     }
@@ -87,8 +87,8 @@ class GrantTableTest {
         assertThat(grants(ANN, 5)).isTrue();
         for (int i = 0; i < 10; i++) {
             assertThat(renew(ANN, 5)).isEmpty();
-            this.now = this.now.plus(PATIENCE.minusMillis(1));
-            assertThat(ask(BOB, BOB, 6).get(KEY)).isEqualTo(new VotingMessage.Refusal(5, 2));
+            this.now = this.now.plus(RESERVATION_TIMEOUT.minusMillis(1));
+            assertThat(ask(BOB, BOB, 6).get(KEY)).isEqualTo(new VotingMessage.GrantRejection(5, 2));
         }
         this.now = this.now.plusMillis(1);
         assertThat(grants(BOB, 5)).as("an epoch that is not greater").isFalse();
@@ -101,7 +101,7 @@ class GrantTableTest {
         grants(ANN, 5);
         renew(ANN, 5);
         assertThat(grants(ANN, 6)).isTrue();
-        this.now = this.now.plus(PATIENCE);
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
         renew(ANN, Map.of());
         assertThat(grants(BOB, 7)).isFalse();
     }
@@ -110,7 +110,7 @@ class GrantTableTest {
     void transferredChildIsNotConfirmedUnderAnOldEpoch() {
         grants(ANN, 5);
         renew(ANN, 5);
-        this.now = this.now.plus(PATIENCE);
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
         grants(BOB, 6);
         renew(BOB, 6);
         assertThat(ask(BOB, ANN, 7)).isEmpty();
@@ -142,7 +142,7 @@ class GrantTableTest {
     void lateWithdrawalDoesNotUndoALaterRequest() {
         grants(ANN, 5);
         renew(ANN, 5);
-        this.now = this.now.plus(PATIENCE);
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
         grants(BOB, 6);
         long first = this.sequence;
         grants(BOB, 6);
@@ -161,23 +161,23 @@ class GrantTableTest {
 
     @Test
     void voterThatLostItsStateConfirmsNoEarlierEpoch() {
-        this.table.learn(List.of(new VotingMessage.Grant(KEY, 5, ANN)), this.now);
-        this.table.forgetUpTo(8);
+        this.table.merge(List.of(new VotingMessage.Grant(KEY, 5, ANN)), this.now);
+        this.table.raiseFloor(8);
         assertThat(renew(ANN, 5)).containsKey(KEY);
-        assertThat(ask(ANN, ANN, 8)).containsEntry(KEY, new VotingMessage.Refusal(8, 1051));
+        assertThat(ask(ANN, ANN, 8)).containsEntry(KEY, new VotingMessage.GrantRejection(8, 1051));
         assertThat(grants(ANN, 9)).isTrue();
         assertThat(renew(ANN, 9)).isEmpty();
     }
 
     @Test
     void newVoterAlsoLearnsTheGrantThatAWithdrawalRestores() {
-        GrantTable reader = new GrantTable(PATIENCE);
+        GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
         grants(ANN, 5);
         renew(ANN, 5);
         ask(ANN, BOB, 6);
         List<VotingMessage.Grant> read = this.table.all();
-        reader.learn(List.of(read.getFirst()), this.now);
-        reader.learn(read, this.now);
+        reader.merge(List.of(read.getFirst()), this.now);
+        reader.merge(read, this.now);
         reader.withdraw(new VotingMessage.GrantWithdrawal(BOB, 99, Map.of(KEY, 6L)));
         assertThat(reader.all()).containsExactly(new VotingMessage.Grant(KEY, 5, ANN));
     }
@@ -187,12 +187,12 @@ class GrantTableTest {
         grants(ANN, 5);
         renew(ANN, 5);
         Instant later = this.now.plusSeconds(1);
-        this.table.forget(later, (key) -> false);
+        this.table.purge(later, (key) -> false);
         assertThat(this.table.all()).hasSize(1);
         renew(ANN, 0);
-        this.table.forget(later, (key) -> true);
+        this.table.purge(later, (key) -> true);
         assertThat(this.table.all()).hasSize(1);
-        this.table.forget(later, (key) -> false);
+        this.table.purge(later, (key) -> false);
         assertThat(this.table.all()).isEmpty();
         assertThat(this.table.holders()).isEmpty();
     }
@@ -203,9 +203,9 @@ class GrantTableTest {
         renew(ANN, 5);
         renew(ANN, 0);
         assertThat(grants(ANN, 5)).isTrue();
-        this.table.forget(this.now, (key) -> false);
+        this.table.purge(this.now, (key) -> false);
         assertThat(this.table.all()).hasSize(2);
-        this.table.forget(this.now.plusSeconds(1), (key) -> false);
+        this.table.purge(this.now.plusSeconds(1), (key) -> false);
         assertThat(this.table.all()).isEmpty();
     }
 

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.ChildKey;
-import io.processhub.Footprint;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.coordination.OneMember;
+import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
@@ -20,10 +19,11 @@ import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Footprint;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how member a requests a grant from three voters, one of which is down. */
@@ -33,18 +33,18 @@ class GrantsTest {
 
     private static final Term TERM = new Term(1, "a", 0);
 
-    private static final Member C = OneMember.member("c");
+    private static final Member C = CoordinatorHarness.member("c");
 
     private final LocalMember member = new LocalMember(A, 0);
 
     private final QuorumProtocol quorum = new QuorumProtocol(this.member, new LeaseTimes(Duration.ofSeconds(1)),
-            new MajorityQuorum(3, false), this.member::freshEpoch, new Nobody());
+            new MajorityQuorum(3, false), this.member::freshEpoch, new NoChildren());
 
     GrantsTest() {
-        this.member.itIs(Instant.parse("2026-01-01T00:00:00Z"));
-        this.member.directory()
+        this.member.setNow(Instant.parse("2026-01-01T00:00:00Z"));
+        this.member.membership()
             .nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node())), this.member.now());
-        this.member.directory().introduce(B, this.member.now());
+        this.member.membership().introduce(B, this.member.now());
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
         Map<String, MemberId> seats = new HashMap<>();
         for (Member member : List.of(A, B, C)) {
@@ -71,10 +71,10 @@ class GrantsTest {
             .toList();
     }
 
-    private void answer(Member voter, long sequence, Map<ChildKey, VotingMessage.Refusal> refused) {
+    private void answer(Member voter, long sequence, Map<ChildKey, VotingMessage.GrantRejection> refused) {
         this.quorum.grants()
-            .receive(new VotingMessage.GrantAnswer(voter.id(), sequence, true, refused,
-                    new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL)));
+            .receive(new VotingMessage.GrantResponse(voter.id(), sequence, true, refused,
+                    new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL)));
     }
 
     /** The voters received the requests of two members in different orders. */
@@ -83,9 +83,9 @@ class GrantsTest {
         long sequence = ask().getFirst().sequence();
         answer(A, sequence, Map.of());
         assertThat(sent(VotingMessage.GrantWithdrawal.class)).isEmpty();
-        answer(B, sequence, Map.of(KEY, new VotingMessage.Refusal(5, 900)));
+        answer(B, sequence, Map.of(KEY, new VotingMessage.GrantRejection(5, 900)));
         assertThat(sent(VotingMessage.GrantWithdrawal.class)).hasSize(2);
-        this.member.itIs(this.member.now().plus(Duration.ofMillis(50)));
+        this.member.setNow(this.member.now().plus(Duration.ofMillis(50)));
         this.member.timers().runDue(this.member.now(), Runnable::run);
         VotingMessage.GrantRequest second = ask().getFirst();
         assertThat(second.grants().get(KEY)).isGreaterThan(5);
@@ -95,14 +95,14 @@ class GrantsTest {
     }
 
     /** Measure the retained entries, excluding outgoing messages. */
-    private Map<String, Integer> remembered() {
+    private Map<String, Integer> footprint() {
         this.member.outbox().take((rows) -> List.of());
         return Footprint.of(this.quorum);
     }
 
     private void settle(ChildKey key) {
         this.quorum.grants().releaseUnused(List.of());
-        this.member.itIs(this.member.now().plus(Duration.ofSeconds(5)));
+        this.member.setNow(this.member.now().plus(Duration.ofSeconds(5)));
         this.member.timers().runDue(this.member.now(), Runnable::run);
         this.quorum.grants().releaseUnused(List.of(key));
         this.member.work().take(Integer.MAX_VALUE);
@@ -110,45 +110,46 @@ class GrantsTest {
 
     @Test
     void unneededGrantsLeakNoMemory() {
-        Map<String, Integer> before = remembered();
+        Map<String, Integer> before = footprint();
         for (int i = 0; i < 100; i++) {
             ChildKey refused = ChildKey.of("refused-" + i);
             this.quorum.grants().epochFor(refused, 0, 5);
             this.quorum.grants().flush();
             long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
             for (Member voter : List.of(A, B)) {
-                answer(voter, sequence, Map.of(refused, new VotingMessage.Refusal(5, 900)));
+                answer(voter, sequence, Map.of(refused, new VotingMessage.GrantRejection(5, 900)));
             }
             settle(refused);
             ChildKey handed = ChildKey.of("handed-" + i);
-            this.quorum.grants().epochToHand(handed, B.id(), 5);
+            this.quorum.grants().epochForHandover(handed, B.id(), 5);
             this.quorum.grants().flush();
             long next = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
             List.of(A, B).forEach((voter) -> answer(voter, next, Map.of()));
             settle(handed);
         }
-        assertThat(remembered()).isEqualTo(before);
+        assertThat(footprint()).isEqualTo(before);
     }
 
     @Test
     void departedVotersLeakNoMemory() {
         hearOnce(1);
-        Map<String, Integer> before = remembered();
+        Map<String, Integer> before = footprint();
         hearOnce(100);
-        assertThat(remembered()).isEqualTo(before);
+        assertThat(footprint()).isEqualTo(before);
     }
 
     private void hearOnce(int voters) {
         for (int i = 0; i < voters; i++) {
             this.quorum.lease()
-                .receive(new VotingMessage.LeaseAnswer(new MemberId("gone" + i), 0, true, Map.of(),
-                        new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ofSeconds(1)));
+                .receive(new VotingMessage.LeaseResponse(new MemberId("gone" + i), 0, true, Map.of(),
+                        new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL),
+                        Duration.ofSeconds(1)));
         }
-        this.member.itIs(this.member.now().plus(Duration.ofSeconds(5)));
-        this.quorum.lease().beat();
+        this.member.setNow(this.member.now().plus(Duration.ofSeconds(5)));
+        this.quorum.lease().renewPeriodically();
     }
 
-    private static final class Nobody implements ChildrenHere {
+    private static final class NoChildren implements GrantConsumer {
 
         @Override
         public boolean needs(ChildKey key) {

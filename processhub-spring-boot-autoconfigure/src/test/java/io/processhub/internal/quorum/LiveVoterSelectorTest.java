@@ -10,14 +10,14 @@ import java.util.SequencedMap;
 import java.util.stream.IntStream;
 
 import io.processhub.MemberId;
-import io.processhub.internal.coordination.OneMember;
+import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how member a checks which voters are responsive under a database arbiter. */
@@ -28,12 +28,12 @@ class LiveVoterSelectorTest {
     private static final LeaseTimes TIMES = new LeaseTimes(Duration.ofSeconds(1));
 
     private static final List<MemberId> OTHERS = IntStream.range(0, 10)
-        .mapToObj((i) -> OneMember.member("v" + i).id())
+        .mapToObj((i) -> CoordinatorHarness.member("v" + i).id())
         .toList();
 
     private final LocalMember member = new LocalMember(A, 0);
 
-    private final GrantTable table = new GrantTable(TIMES.patience());
+    private final GrantTable table = new GrantTable(TIMES.reservationTimeout());
 
     private final ArbiterVoting voting = new ArbiterVoting(this.member, TIMES, this.table,
             new ArbiterLease(TIMES, Duration.ofMinutes(2)), () -> {
@@ -41,27 +41,27 @@ class LiveVoterSelectorTest {
 
     private final Lease lease = new Lease(this.member, TIMES, this.voting);
 
-    private final LiveVoterSelector attendance = new LiveVoterSelector(this.member, TIMES, this.voting, this.lease,
-            this.table, this::look);
+    private final LiveVoterSelector selector = new LiveVoterSelector(this.member, TIMES, this.voting, this.lease,
+            this.table, this::check);
 
-    private int looks;
+    private int checks;
 
     LiveVoterSelectorTest() {
-        this.member.itIs(Instant.parse("2026-01-01T00:00:00Z"));
+        this.member.setNow(Instant.parse("2026-01-01T00:00:00Z"));
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>(Map.of(A.id(), TERM));
         OTHERS.forEach((other) -> voters.put(other, TERM));
-        this.voting.adopt(VoterSet.ruled(1, voters, 0), false);
+        this.voting.adopt(VoterSet.arbitrated(1, voters, 0), false);
     }
 
-    private void look() {
-        this.looks++;
-        this.attendance.look();
-        this.attendance.next(Objects.requireNonNull(this.voting.electorate()), new Term(2, "", 0));
+    private void check() {
+        this.checks++;
+        this.selector.detectPause();
+        this.selector.next(Objects.requireNonNull(this.voting.voterSet()), new Term(2, "", 0));
     }
 
     private void answer(MemberId voter) {
-        this.lease.receive(new VotingMessage.LeaseAnswer(voter, 0, false, Map.of(),
-                new VotingMessage.Stand(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ZERO));
+        this.lease.receive(new VotingMessage.LeaseResponse(voter, 0, false, Map.of(),
+                new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL), Duration.ZERO));
     }
 
     /**
@@ -71,18 +71,18 @@ class LiveVoterSelectorTest {
     @Test
     void checkRateDoesNotGrowWhileResponsesStayLate() {
         for (int millis = 0; millis < 20_000; millis += 10) {
-            this.member.itIs(this.member.now().plusMillis(10));
+            this.member.setNow(this.member.now().plusMillis(10));
             for (int i = 0; i < OTHERS.size(); i++) {
                 if ((millis + 60 * i) % 600 == 0) {
                     answer(OTHERS.get(i));
                 }
             }
             if (millis % TIMES.interval().toMillis() == 0) {
-                look();
+                check();
             }
             this.member.timers().runDue(this.member.now(), Runnable::run);
         }
-        assertThat(this.looks).isLessThan(1000);
+        assertThat(this.checks).isLessThan(1000);
     }
 
 }

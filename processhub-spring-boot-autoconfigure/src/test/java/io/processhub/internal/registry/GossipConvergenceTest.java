@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 
-import io.processhub.LongRun;
 import io.processhub.Member;
-import io.processhub.Seeds;
 import io.processhub.SynchronizationStrategy;
-import io.processhub.internal.registry.Epidemic.Course;
+import io.processhub.internal.registry.GossipModel.RunResult;
+import io.processhub.support.LongRun;
+import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -37,24 +37,24 @@ class GossipConvergenceTest {
      * The number of runs per sample. The seeds are fixed, because the documentation lists
      * the statistics of these runs.
      */
-    private static final int LIVES = 200;
+    private static final int RUNS = 200;
 
     private final List<Sample> samples = new ArrayList<>();
 
     /** The runs for one cluster size and message loss rate. */
-    private record Sample(int members, double loss, List<Course> courses) {
+    private record Sample(int members, double loss, List<RunResult> courses) {
 
         static Sample of(int members, double loss) {
-            Epidemic epidemic = new Epidemic(members, new Gossip());
+            GossipModel epidemic = new GossipModel(members, new Gossip());
             return new Sample(members, loss,
-                    LongStream.range(0, LIVES).mapToObj((seed) -> epidemic.play(seed, loss)).toList());
+                    LongStream.range(0, RUNS).mapToObj((seed) -> epidemic.play(seed, loss)).toList());
         }
 
-        double mean(ToIntFunction<Course> number) {
+        double mean(ToIntFunction<RunResult> number) {
             return this.courses.stream().mapToInt(number).average().orElseThrow();
         }
 
-        int most(ToIntFunction<Course> number) {
+        int most(ToIntFunction<RunResult> number) {
             return this.courses.stream().mapToInt(number).max().orElseThrow();
         }
 
@@ -65,9 +65,9 @@ class GossipConvergenceTest {
 
         String line() {
             return String.format(Locale.ROOT, "| %,d | %.0f %% | %d | %.1f | %d | %d | %,.0f | %d | %d of %d |",
-                    this.members, this.loss * 100, new Gossip().rounds(this.members), mean(Course::lastReached),
-                    most(Course::lastReached), most(Course::silent), mean(Course::copies), most(Course::mostCopies),
-                    incomplete(), LIVES);
+                    this.members, this.loss * 100, new Gossip().rounds(this.members), mean(RunResult::lastReached),
+                    most(RunResult::lastReached), most(RunResult::silent), mean(RunResult::copies),
+                    most(RunResult::mostCopies), incomplete(), RUNS);
         }
 
     }
@@ -86,7 +86,7 @@ class GossipConvergenceTest {
     void roundsGrowLogarithmicallyWithTheNumberOfMembers() {
         for (Sample sample : samples()) {
             double logarithm = Math.log(sample.members()) / Math.log(2);
-            assertThat((double) sample.most(Course::lastReached)).as("rounds of %s members", sample.members())
+            assertThat((double) sample.most(RunResult::lastReached)).as("rounds of %s members", sample.members())
                 .isLessThanOrEqualTo(logarithm + ((sample.loss() == 0) ? 2 : 5));
         }
     }
@@ -95,7 +95,7 @@ class GossipConvergenceTest {
     void tenTimesAsManyMembersNeedOneToThreeRoundsMore() {
         List<Sample> lossless = samples().stream().filter((sample) -> sample.loss() == 0).toList();
         for (int i = 1; i < lossless.size(); i++) {
-            assertThat(lossless.get(i).mean(Course::lastReached) - lossless.get(i - 1).mean(Course::lastReached))
+            assertThat(lossless.get(i).mean(RunResult::lastReached) - lossless.get(i - 1).mean(RunResult::lastReached))
                 .isBetween(1.0, 3.0);
         }
     }
@@ -103,7 +103,7 @@ class GossipConvergenceTest {
     @Test
     void noMemberSendsMoreCopiesThanRoundsTimesRecipients() {
         for (Sample sample : samples()) {
-            assertThat(sample.most(Course::mostCopies))
+            assertThat(sample.most(RunResult::mostCopies))
                 .isEqualTo(new Gossip().rounds(sample.members()) * Gossip.DEFAULT_RECIPIENTS);
         }
     }
@@ -112,8 +112,8 @@ class GossipConvergenceTest {
     void fewRunsMissAnyMemberAndFewMembersAreMissed() {
         for (Sample sample : samples()) {
             assertThat(sample.incomplete()).as("%s members", sample.members())
-                .isLessThan((sample.loss() == 0) ? LIVES / 50 : LIVES / 5);
-            assertThat(sample.mean(Course::reached)).isGreaterThan(0.998 * sample.members());
+                .isLessThan((sample.loss() == 0) ? RUNS / 50 : RUNS / 5);
+            assertThat(sample.mean(RunResult::reached)).isGreaterThan(0.998 * sample.members());
         }
     }
 
@@ -122,8 +122,8 @@ class GossipConvergenceTest {
      */
     @Test
     void singleRoundDoesNotReachAllMembers() {
-        Seeds.play(10, (seed) -> {
-            Epidemic epidemic = new Epidemic(1000, new OneRound(new Gossip()));
+        Seeds.run(10, (seed) -> {
+            GossipModel epidemic = new GossipModel(1000, new OneRound(new Gossip()));
             assertThat(epidemic.play(seed, 0).reached()).isLessThan(1000);
         });
     }

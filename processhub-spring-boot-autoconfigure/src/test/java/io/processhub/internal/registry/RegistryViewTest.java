@@ -15,8 +15,8 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.Seeds;
-import io.processhub.internal.protocol.RandomRows;
+import io.processhub.support.RandomRecords;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -87,7 +87,7 @@ class RegistryViewTest {
         assertThat(this.view.list(null, "", 10)).isEmpty();
         assertThat(this.view.list(A, "", 10)).isEmpty();
         assertThat(this.view.size()).isZero();
-        assertThat(this.view.row(row.key())).isEqualTo(tombstone);
+        assertThat(this.view.get(row.key())).isEqualTo(tombstone);
     }
 
     @Test
@@ -114,8 +114,8 @@ class RegistryViewTest {
     void purgedTombstoneLeavesNothingBehind() {
         ChildRecord tombstone = settled(row("a", 1, A));
         this.view.apply(tombstone);
-        this.view.forget(tombstone.key());
-        assertThat(this.view.row(tombstone.key())).isNull();
+        this.view.evict(tombstone.key());
+        assertThat(this.view.get(tombstone.key())).isNull();
         assertThat(this.view.digest()).isEqualTo(new RegistryView().digest());
     }
 
@@ -153,22 +153,22 @@ class RegistryViewTest {
 
     @Test
     void olderRecordNeverReplacesANewerOne() {
-        Seeds.play(5_000, (seed) -> {
-            RandomRows random = new RandomRows(seed);
+        Seeds.run(5_000, (seed) -> {
+            RandomRecords random = new RandomRecords(seed);
             ChildSpec spec = random.spec("k");
             ChildRecord first = random.row(spec);
             ChildRecord second = random.row(spec);
             RegistryView fresh = new RegistryView();
             fresh.apply(first);
             assertThat(fresh.apply(second)).as("seed %d", seed).isEqualTo(second.isNewerThan(first));
-            assertThat(fresh.row(first.key())).isEqualTo(second.isNewerThan(first) ? second : first);
+            assertThat(fresh.get(first.key())).isEqualTo(second.isNewerThan(first) ? second : first);
         });
     }
 
     @Test
     void newestRecordWinsRegardlessOfArrivalOrder() {
-        Seeds.play(500, (seed) -> {
-            RandomRows random = new RandomRows(seed);
+        Seeds.run(500, (seed) -> {
+            RandomRecords random = new RandomRecords(seed);
             ChildSpec spec = random.spec("k");
             List<ChildRecord> rows = new ArrayList<>();
             IntStream.range(0, 6).forEach((i) -> rows.add(random.row(spec)));
@@ -194,8 +194,8 @@ class RegistryViewTest {
 
     @Test
     void beingNewerIsATotalOrder() {
-        Seeds.play(20_000, (seed) -> {
-            RandomRows random = new RandomRows(seed);
+        Seeds.run(20_000, (seed) -> {
+            RandomRecords random = new RandomRecords(seed);
             ChildSpec spec = random.spec("k");
             ChildRecord a = random.row(spec);
             ChildRecord b = random.row(spec);
@@ -210,8 +210,8 @@ class RegistryViewTest {
 
     @Test
     void digestIsIndependentOfArrivalOrder() {
-        Seeds.play(50, (seed) -> {
-            RandomRows random = new RandomRows(seed);
+        Seeds.run(50, (seed) -> {
+            RandomRecords random = new RandomRecords(seed);
             List<ChildRecord> news = history(random);
             RegistryView first = viewOf(news);
             Collections.shuffle(news, random.random());
@@ -221,8 +221,8 @@ class RegistryViewTest {
 
     @Test
     void aViewThatLacksOneChangeHasAnotherDigest() {
-        Seeds.play(50, (seed) -> {
-            List<ChildRecord> news = history(new RandomRows(seed));
+        Seeds.run(50, (seed) -> {
+            List<ChildRecord> news = history(new RandomRecords(seed));
             RegistryView complete = viewOf(news);
             Map<ChildKey, ChildRecord> rows = new TreeMap<>();
             complete.forEach((row) -> rows.put(row.key(), row));
@@ -230,7 +230,7 @@ class RegistryViewTest {
                 List<ChildRecord> heard = new ArrayList<>(news);
                 heard.removeIf(missed::equals);
                 RegistryView incomplete = viewOf(heard);
-                ChildRecord known = incomplete.row(missed.key());
+                ChildRecord known = incomplete.get(missed.key());
                 boolean matters = !missed.isSettled() || known != null && !known.isSettled();
                 assertThat(!incomplete.digest().equals(complete.digest())).as("seed %d, %s", seed, missed)
                     .isEqualTo(matters);
@@ -270,8 +270,8 @@ class RegistryViewTest {
             different.set(i, !ours.get(i).equals(other.digest().get(i)));
         }
         assertThat(different.cardinality()).isOne();
-        assertThat(other.rows(different)).contains(changed).hasSizeLessThan(50);
-        assertThat(other.rows(new BitSet())).isEmpty();
+        assertThat(other.recordsIn(different)).contains(changed).hasSizeLessThan(50);
+        assertThat(other.recordsIn(new BitSet())).isEmpty();
     }
 
     @Test
@@ -280,19 +280,19 @@ class RegistryViewTest {
         for (int bucket = 0; bucket < RegistryView.BUCKETS; bucket++) {
             BitSet one = new BitSet();
             one.set(bucket);
-            assertThat(this.view.rows(one)).hasSizeBetween(10, 1000);
+            assertThat(this.view.recordsIn(one)).hasSizeBetween(10, 1000);
         }
     }
 
     /** Generate a valid sequence of record changes for 20 children. */
-    private static List<ChildRecord> history(RandomRows random) {
+    private static List<ChildRecord> history(RandomRecords random) {
         List<ChildRecord> news = new ArrayList<>();
         for (int child = 0; child < 20; child++) {
             String key = "k" + child;
             ChildRecord row = null;
             Map<Long, Long> revisions = new TreeMap<>();
             for (int i = 0; i < 15; i++) {
-                ChildRecord next = random.dailyCommand(key, row).apply(row);
+                ChildRecord next = random.regularCommand(key, row).apply(row);
                 boolean isNew = row == null || row.isRemoved() || next == null || next.startId() != row.startId();
                 if (next != null && revisions.merge(next.startId(), next.revision(), Math::max) > next.revision()
                         && isNew) {

@@ -11,23 +11,23 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import io.processhub.Role;
-import io.processhub.internal.coordination.OneMember;
+import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.MembershipView;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.coordination.OneMember.A;
-import static io.processhub.internal.coordination.OneMember.B;
-import static io.processhub.internal.coordination.OneMember.spec;
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests how moves and their reasons are derived from two versions of a record. */
 class RowChangeTest {
 
-    private static final Member C = OneMember.member("c");
+    private static final Member C = CoordinatorHarness.member("c");
 
-    private final MembershipView directory = new MembershipView(A);
+    private final MembershipView membership = new MembershipView(A);
 
     private static Claim active(Member member, long epoch) {
         return new Claim(member.id(), epoch, Role.ACTIVE, Claim.State.RUNNING, 1, null);
@@ -43,14 +43,14 @@ class RowChangeTest {
     }
 
     private void here(Member... members) {
-        this.directory.nodes(
+        this.membership.nodes(
                 new CoordinatorInput.NodesChanged(A.node(), Arrays.stream(members).map(Member::node).toList()),
                 Instant.EPOCH);
-        Arrays.stream(members).forEach((member) -> this.directory.introduce(member, Instant.EPOCH));
+        Arrays.stream(members).forEach((member) -> this.membership.introduce(member, Instant.EPOCH));
     }
 
     private List<ChildMoved> moves(ChildRecord before, ChildRecord after) {
-        return new RowChange(before, after, this.directory).moves();
+        return new RecordChange(before, after, this.membership).moves();
     }
 
     private static ChildMoved moved(Member from, Member to, long epoch, MoveReason reason) {
@@ -67,7 +67,7 @@ class RowChangeTest {
     void moveFromALeavingMemberIsADrainEvenAfterItsGoodbye() {
         here(A, B.withStatus(Member.Status.DRAINING));
         assertThat(moves(row(active(B, 1)), row(active(A, 2)))).containsExactly(moved(B, A, 2, MoveReason.DRAIN));
-        this.directory.leave(B.id(), Instant.EPOCH);
+        this.membership.leave(B.id(), Instant.EPOCH);
         assertThat(moves(row(active(B, 1)), row(active(A, 2)))).containsExactly(moved(B, A, 2, MoveReason.DRAIN));
     }
 
@@ -113,22 +113,22 @@ class RowChangeTest {
 
     @Test
     void moveIsPublishedOnlyIfThereIsAListener() {
-        OneMember one = OneMember.withB();
+        CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 1);
-        one.all();
-        one.learns(row(active(A, 11)));
-        assertThat(told(one)).containsExactly(moved(B, A, 11, MoveReason.PLAN));
-        OneMember unheard = OneMember.unheard();
+        one.takeAll();
+        one.receiveRecord(row(active(A, 11)));
+        assertThat(published(one)).containsExactly(moved(B, A, 11, MoveReason.PLAN));
+        CoordinatorHarness unheard = CoordinatorHarness.withoutListeners();
         unheard.runsOn(B, 1);
-        unheard.all();
-        unheard.learns(row(active(A, 11)));
-        assertThat(told(unheard)).isEmpty();
+        unheard.takeAll();
+        unheard.receiveRecord(row(active(A, 11)));
+        assertThat(published(unheard)).isEmpty();
     }
 
-    private static List<ProcessHubEvent> told(OneMember one) {
-        return one.take(Effect.Tell.class)
+    private static List<ProcessHubEvent> published(CoordinatorHarness one) {
+        return one.take(Effect.PublishEvent.class)
             .stream()
-            .map(Effect.Tell::event)
+            .map(Effect.PublishEvent::event)
             .filter(ChildMoved.class::isInstance)
             .toList();
     }

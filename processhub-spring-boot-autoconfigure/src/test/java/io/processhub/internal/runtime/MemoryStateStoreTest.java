@@ -2,6 +2,8 @@ package io.processhub.internal.runtime;
 
 import java.util.List;
 
+import io.processhub.support.MemoryStateStore;
+
 class MemoryStateStoreTest extends StateStoreContract {
 
     @Override

@@ -23,7 +23,7 @@ public abstract class StateStoreContract {
 
     private static final StateClaim LATER = new StateClaim(KEY, 7, 101);
 
-    private static final StateClaim ANEW = new StateClaim(KEY, 8, 102);
+    private static final StateClaim NEW_START = new StateClaim(KEY, 8, 102);
 
     private List<? extends StateStore> stores = List.of();
 
@@ -111,7 +111,7 @@ public abstract class StateStoreContract {
     void newStartDoesNotInheritState() throws Exception {
         await(first().open(CLAIM));
         await(first().save(CLAIM, 1, bytes(1)));
-        StoredState opened = await(last().open(ANEW));
+        StoredState opened = await(last().open(NEW_START));
         assertThat(opened.startId()).isEqualTo(8);
         assertThat(opened.version()).isZero();
         assertThat(opened.bytes()).isNull();
@@ -127,7 +127,7 @@ public abstract class StateStoreContract {
     @Test
     void deletedStateIsNotReturned() throws Exception {
         await(first().save(CLAIM, 1, bytes(1)));
-        await(last().forget(KEY, 100));
+        await(last().delete(KEY, 100));
         assertThat(await(first().open(LATER)).bytes()).isNull();
     }
 
@@ -135,7 +135,7 @@ public abstract class StateStoreContract {
     void stateOfNewerClaimIsNotDeleted() throws Exception {
         await(first().save(CLAIM, 1, bytes(1)));
         await(first().open(LATER));
-        await(last().forget(KEY, 100));
+        await(last().delete(KEY, 100));
         assertThat(await(first().open(LATER)).bytes()).containsExactly(1);
     }
 

@@ -3,9 +3,9 @@ package io.processhub.internal.simulation;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.Seeds;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,8 +18,8 @@ class AbandonedTakeoverTest {
 
     @Test
     void theGrantIsReleasedEvenIfTheCommandFailsWhileTheQuorumIsLost() {
-        Seeds.play(3, (seed) -> {
-            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+        Seeds.run(3, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(3, true));
             Simulation simulation = stage.simulation();
             SimNode holder = stage.b();
             SimNode successor = stage.c();
@@ -31,18 +31,19 @@ class AbandonedTakeoverTest {
             stage.await("a takeover attempt", () -> successor.lostMapCalls() > 0);
             assertThat(successor.grants()).contains(key);
             simulation.sides().merge();
-            stage.pass(6_800);
+            stage.advance(6_800);
 
             // The voters still receive its lease requests, so its grant does not expire.
-            stage.lose((from, way) -> way.to(successor) && way.message() instanceof VotingMessage.LeaseAnswer);
+            stage
+                .dropMessages((from, way) -> way.to(successor) && way.message() instanceof VotingMessage.LeaseResponse);
             simulation.network().loseCalls(0);
-            stage.pass(3_500);
+            stage.advance(3_500);
             assertThat(successor.quorum().held()).isFalse();
             assertThat(holder.active()).doesNotContainKey(key);
 
-            stage.lose((from, way) -> false);
+            stage.dropMessages((from, way) -> false);
             stage.awaitActive(key, holder);
-            simulation.settling().settleAlone();
+            simulation.settling().settleWithoutReset();
         });
     }
 

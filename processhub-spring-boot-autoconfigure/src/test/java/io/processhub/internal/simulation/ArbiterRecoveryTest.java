@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 import io.processhub.ChildKey;
-import io.processhub.Seeds;
 import io.processhub.partition.DatabaseArbiter;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,15 +27,15 @@ class ArbiterRecoveryTest {
     }
 
     /** Members a and b, with one child each. */
-    private record Pair(Stage stage, SimNode a, SimNode b, List<ChildKey> keys) {
+    private record Pair(ScenarioCluster stage, SimNode a, SimNode b, List<ChildKey> keys) {
 
         static Pair start(long seed) {
-            Stage stage = new Stage(seed, ARBITER);
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             List<ChildKey> keys = List.of(stage.child(stage.a(), stage.b()), stage.child(stage.b(), stage.a()));
             stage.run(keys.getFirst(), stage.a());
             stage.run(keys.getLast(), stage.b());
             stage.simulation().kill(stage.c());
-            stage.pass(2000 + new Random(seed).nextInt(250));
+            stage.advance(2000 + new Random(seed).nextInt(250));
             return new Pair(stage, stage.a(), stage.b(), keys);
         }
 
@@ -45,7 +45,7 @@ class ArbiterRecoveryTest {
 
         /** Only b's child has a deadline, because a's may be slow to stop. */
         void assertRecoveryWithin(int millis) {
-            assertThat(this.stage.passUntil(millis, () -> isActive(this.keys.getLast())))
+            assertThat(this.stage.advanceUntil(millis, () -> isActive(this.keys.getLast())))
                 .as("b's child is active within %d ms%n%s", millis, String.join("\n", this.stage.simulation().trace()))
                 .isTrue();
             this.stage.await("all children active", () -> this.keys.stream().allMatch(this::isActive));
@@ -59,14 +59,14 @@ class ArbiterRecoveryTest {
 
     @Test
     void aClockStepDoesNotDelayTheTakeoverAfterAKill() {
-        Seeds.play(15, (seed) -> {
+        Seeds.run(15, (seed) -> {
             Pair pair = Pair.start(seed);
             long changes = pair.a().changes();
             int delay = 200 * Math.floorMod(seed, 3);
             pair.stage().simulation().scheduler().after(Duration.ofMillis(delay), () -> {
                 pair.arbiter().stepClock(step(seed));
             });
-            pair.stage().pass(100);
+            pair.stage().advance(100);
             pair.stage().simulation().crash(pair.b());
             pair.assertRecoveryWithin(2000);
             assertThat(pair.a().changes()).as("one start, no restart").isEqualTo(changes + 1);
@@ -75,27 +75,27 @@ class ArbiterRecoveryTest {
 
     @Test
     void aClockStepDoesNotDelayAMemberThatRestartsAfterAllWereKilled() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Pair pair = Pair.start(seed);
             Simulation simulation = pair.stage().simulation();
             List.of(pair.a(), pair.b()).forEach(simulation::kill);
             pair.arbiter().stepClock(step(seed));
-            SimNode restarted = simulation.succeed(pair.a());
-            assertThat(pair.stage().passUntil(5000, () -> restarted.quorum().held())).isTrue();
+            SimNode restarted = simulation.restartInPlace(pair.a());
+            assertThat(pair.stage().advanceUntil(5000, () -> restarted.quorum().held())).isTrue();
         });
     }
 
     @Test
     void aNewMemberWaitsForTheOutageTimeWhateverTheDatabaseClockDoes() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Pair pair = Pair.start(seed);
             Simulation simulation = pair.stage().simulation();
             List.of(pair.a(), pair.b()).forEach(simulation::kill);
             pair.arbiter().stepClock(step(seed));
             SimNode next = simulation.join();
-            pair.stage().pass(50_000);
+            pair.stage().advance(50_000);
             pair.arbiter().stepClock(step(seed));
-            pair.stage().pass(55_000);
+            pair.stage().advance(55_000);
             assertThat(next.quorum().held()).isFalse();
             pair.stage().awaitQuorum(next);
         });
@@ -106,9 +106,9 @@ class ArbiterRecoveryTest {
         Pair pair = Pair.start(Seeds.one());
         Simulation simulation = pair.stage().simulation();
         List.of(pair.a(), pair.b()).forEach(simulation::kill);
-        pair.stage().pass(130_000);
+        pair.stage().advance(130_000);
         SimNode next = simulation.join();
-        assertThat(pair.stage().passUntil(5000, () -> next.quorum().held())).isTrue();
+        assertThat(pair.stage().advanceUntil(5000, () -> next.quorum().held())).isTrue();
     }
 
     @Test
@@ -122,7 +122,7 @@ class ArbiterRecoveryTest {
         for (int days : List.of(400, -400)) {
             simulation.kill(node);
             pair.arbiter().stepClock(Duration.ofDays(days));
-            node = simulation.succeed(node);
+            node = simulation.restartInPlace(node);
             pair.stage().awaitQuorum(node);
             pair.stage().run(key, node);
             assertThat(node.active().get(key)).isGreaterThan(epoch);
@@ -136,7 +136,7 @@ class ArbiterRecoveryTest {
         pair.arbiter().ignoreWrites(true);
         pair.stage().simulation().kill(pair.b());
         long before = pair.arbiter().requests();
-        pair.stage().pass(20_000);
+        pair.stage().advance(20_000);
         assertThat(pair.arbiter().requests() - before).isLessThan(30);
         pair.arbiter().ignoreWrites(false);
         pair.assertRecoveryWithin(3000);
@@ -145,23 +145,23 @@ class ArbiterRecoveryTest {
     /** The kill falls before, between and after the two writes of the eviction. */
     @Test
     void aPausedMemberTakesOverWhenTheOtherIsKilledMeanwhile() {
-        Seeds.play(50, (seed) -> {
+        Seeds.run(50, (seed) -> {
             Pair pair = Pair.start(seed);
             int kill = 1490 - 10 * Math.floorMod(seed, 50);
             pair.a().pause(Duration.ofMillis(1500));
-            pair.stage().pass(kill);
+            pair.stage().advance(kill);
             pair.stage().simulation().crash(pair.b());
-            pair.stage().pass(1500 - kill);
+            pair.stage().advance(1500 - kill);
             pair.assertRecoveryWithin(6000);
         });
     }
 
     @Test
     void pausedMemberTakesOverWhenTheOtherIsKilledWhileReaddingIt() {
-        Seeds.play(30, (seed) -> {
+        Seeds.run(30, (seed) -> {
             Pair pair = Pair.start(seed);
             pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().pass(2000 + 20 * Math.floorMod(seed, 30));
+            pair.stage().advance(2000 + 20 * Math.floorMod(seed, 30));
             pair.stage().simulation().crash(pair.b());
             pair.assertRecoveryWithin(6000);
         });
@@ -169,7 +169,7 @@ class ArbiterRecoveryTest {
 
     @Test
     void pausedMemberTakesOverAfterLongPauseClockStepAndRestartOfTheKilledMember() {
-        Seeds.play(15, (seed) -> {
+        Seeds.run(15, (seed) -> {
             Pair pair = Pair.start(seed);
             Simulation simulation = pair.stage().simulation();
             int pause = List.of(2500, 4500, 60_000).get(Math.floorMod(seed, 3));
@@ -177,12 +177,12 @@ class ArbiterRecoveryTest {
             if (pause > 5000) {
                 simulation.sides().split(List.of(pair.a()), 5000, 5500);
             }
-            pair.stage().pass(pause - 100);
+            pair.stage().advance(pause - 100);
             simulation.crash(pair.b());
             pair.arbiter().stepClock(step(seed));
-            pair.stage().pass(100);
+            pair.stage().advance(100);
             if (seed % 2 == 0) {
-                simulation.succeed(pair.b(), pair.a());
+                simulation.restartInPlace(pair.b(), pair.a());
             }
             pair.assertRecoveryWithin(7000);
         });
@@ -190,45 +190,45 @@ class ArbiterRecoveryTest {
 
     @Test
     void aPausedMemberOfThreeTakesOverWhenBothOthersAreKilled() {
-        Seeds.play(12, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
+        Seeds.run(12, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             ChildKey key = stage.child(stage.b(), stage.c());
             stage.run(key, stage.b());
             int between = 150 * Math.floorMod(seed, 12);
             stage.a().pause(Duration.ofMillis(3500));
-            stage.pass(3400 - between);
+            stage.advance(3400 - between);
             stage.simulation().crash(stage.b());
-            stage.pass(between);
+            stage.advance(between);
             stage.simulation().crash(stage.c());
-            assertThat(stage.passUntil(6500, () -> stage.a().active().containsKey(key))).isTrue();
+            assertThat(stage.advanceUntil(6500, () -> stage.a().active().containsKey(key))).isTrue();
         });
     }
 
     @Test
     void aPausedMemberTakesOverWhenTheOtherFreezesMeanwhile() {
-        Seeds.play(3, (seed) -> {
+        Seeds.run(3, (seed) -> {
             Pair pair = Pair.start(seed);
             pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().pass(1900);
+            pair.stage().advance(1900);
             pair.b().pause(Duration.ofSeconds(10));
             pair.stage().simulation().sides().split(List.of(pair.b()), 5000, 5500);
-            pair.stage().pass(8000);
+            pair.stage().advance(8000);
             assertThat(pair.a().active()).containsKey(pair.keys().getLast());
-            pair.stage().pass(10_000);
+            pair.stage().advance(10_000);
             assertThat(pair.b().quorum().held()).isFalse();
         });
     }
 
     @Test
     void anEvictedMemberDoesNotReplaceOneThatReachesTheDatabase() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Pair pair = Pair.start(seed);
             pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().pass(1900);
+            pair.stage().advance(1900);
             pair.stage().simulation().sides().split(List.of(pair.b()), 5000, 5500);
             for (int i = 0; i < 10; i++) {
                 pair.arbiter().stepClock(step(seed));
-                assertThat(pair.stage().passUntil(1700, () -> !pair.b().quorum().held())).isFalse();
+                assertThat(pair.stage().advanceUntil(1700, () -> !pair.b().quorum().held())).isFalse();
             }
             assertThat(pair.b().active()).containsOnlyKeys(pair.keys());
         });
@@ -240,7 +240,7 @@ class ArbiterRecoveryTest {
      */
     @Test
     void childrenOutlastADatabaseOutageWhenNoEvictedMemberIsExpectedBack() {
-        Seeds.play(9, (seed) -> {
+        Seeds.run(9, (seed) -> {
             Pair pair = Pair.start(seed);
             Simulation simulation = pair.stage().simulation();
             switch (Math.floorMod(seed, 3)) {
@@ -249,13 +249,13 @@ class ArbiterRecoveryTest {
                 default -> {
                     pair.b().pause(Duration.ofHours(1));
                     simulation.sides().split(List.of(pair.b()), 5000, 5500);
-                    pair.stage().pass(120_000);
+                    pair.stage().advance(120_000);
                 }
             }
-            pair.stage().pass(4000);
+            pair.stage().advance(4000);
             long changes = pair.a().changes();
-            pair.arbiter().away(Duration.ofSeconds(30));
-            pair.stage().pass(30_000);
+            pair.arbiter().outage(Duration.ofSeconds(30));
+            pair.stage().advance(30_000);
             assertThat(pair.a().changes()).isEqualTo(changes);
             pair.assertRecoveryWithin(0);
         });
@@ -263,12 +263,12 @@ class ArbiterRecoveryTest {
 
     @Test
     void aPauseDuringADatabaseOutageStopsChildrenOnlyWhileItLasts() {
-        Seeds.play(3, (seed) -> {
+        Seeds.run(3, (seed) -> {
             Pair pair = Pair.start(seed);
-            pair.arbiter().away(Duration.ofMinutes(1));
-            pair.stage().pass(2000);
+            pair.arbiter().outage(Duration.ofMinutes(1));
+            pair.stage().advance(2000);
             pair.b().pause(Duration.ofSeconds(3));
-            pair.stage().pass(15_000);
+            pair.stage().advance(15_000);
             pair.assertRecoveryWithin(0);
         });
     }
@@ -276,14 +276,14 @@ class ArbiterRecoveryTest {
     /** Members are paused all together, or independently of each other. */
     @Test
     void repeatedShortPausesRestartNoChild() {
-        Seeds.play(18, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
+        Seeds.run(18, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             List<SimNode> nodes = List.of(stage.a(), stage.b(), stage.c());
             for (int i = 0; i < 3; i++) {
                 stage.run(stage.child(nodes.get(i), nodes.get((i + 1) % 3)), nodes.get(i));
             }
             List<Long> changes = nodes.stream().map(SimNode::changes).toList();
-            long rulings = stage.simulation().arbiter().rulings();
+            long rulings = stage.simulation().arbiter().replacements();
             Scheduler scheduler = stage.simulation().scheduler();
             List<List<SimNode>> groups = (seed % 3 == 0) ? List.of(nodes) : nodes.stream().map(List::of).toList();
             int longestRun = (seed % 2 == 0) ? 100 : 800;
@@ -294,10 +294,10 @@ class ArbiterRecoveryTest {
                     at = at.plus(pause).plus(scheduler.millis(30, longestRun));
                 }
             }
-            stage.pass(25_000);
+            stage.advance(25_000);
             assertThat(nodes.stream().map(SimNode::changes)).as(String.join("\n", stage.simulation().trace()))
                 .isEqualTo(changes);
-            assertThat(stage.simulation().arbiter().rulings()).as("evictions").isEqualTo(rulings);
+            assertThat(stage.simulation().arbiter().replacements()).as("evictions").isEqualTo(rulings);
         });
     }
 

@@ -10,16 +10,16 @@ import java.util.Random;
 import java.util.Set;
 
 import io.processhub.ChildKey;
-import io.processhub.Seeds;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.DatabaseArbiter;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Simulates clusters in which a database arbiter determines the voters. {@link
- * QuorumSimulationTest} injects bugs into this protocol.
+ * Simulates clusters in which a database arbiter determines the voters.
+ * {@link QuorumSimulationTest} injects bugs into this protocol.
  */
 class ArbiterSimulationTest {
 
@@ -39,7 +39,7 @@ class ArbiterSimulationTest {
 
     @Test
     void allChildrenEventuallyRunWithoutOperatorAction() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.arbitrating(seed, ARBITER))).as("completed client calls")
+        assertThat(Seeds.sum(4, (seed) -> Chaos.withArbiterFaults(seed, ARBITER))).as("completed client calls")
             .isPositive();
     }
 
@@ -49,8 +49,7 @@ class ArbiterSimulationTest {
      */
     @Test
     void onlyOneSideEventuallyContinuesAfterDatabaseFailovers() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("completed client calls")
-            .isPositive();
+        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("completed client calls").isPositive();
     }
 
     @Test
@@ -70,16 +69,16 @@ class ArbiterSimulationTest {
      */
     @Test
     void restartedMemberIsNotConsideredDeadBySideThatStillListsItsPredecessor() {
-        Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.run(key, stage.b());
         stage.simulation().sides().split(List.of(stage.b()), 9000, 9100);
         stage.a().side().remove(stage.b());
         stage.awaitActive(key, stage.c());
         stage.simulation().crashUnseen(stage.a());
-        SimNode back = stage.simulation().succeed(stage.a(), stage.c());
+        SimNode back = stage.simulation().restartInPlace(stage.a(), stage.c());
         stage.await("quorum on the restarted member", () -> back.quorum().held() && back.quorum().required() == 2);
-        stage.pass(15_000);
+        stage.advance(15_000);
         assertThat(stage.b().quorum().held()).isFalse();
     }
 
@@ -89,12 +88,12 @@ class ArbiterSimulationTest {
      */
     @Test
     void oneOfTwoKeepsItsChildrenWhenTheOtherCrashes() {
-        Seeds.play(60, (seed) -> {
+        Seeds.run(60, (seed) -> {
             int moment = Math.floorMod(seed, 60);
-            Stage stage = new Stage(seed, ARBITER);
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             stage.simulation().kill(stage.c());
             stage.await("two voters", () -> stage.a().quorum().required() == 2);
-            stage.pass(1000 + 11 * moment);
+            stage.advance(1000 + 11 * moment);
             SimNode survivor = (moment % 2 == 0) ? stage.a() : stage.b();
             SimNode victim = (moment % 2 == 0) ? stage.b() : stage.a();
             if (moment % 3 == 0) {
@@ -102,13 +101,14 @@ class ArbiterSimulationTest {
             }
             else {
                 stage.simulation().arbiter().cut(victim, Duration.ofMinutes(1));
-                stage.lose((from, way) -> from.equals(victim) != way.to(victim));
+                stage.dropMessages((from, way) -> from.equals(victim) != way.to(victim));
             }
             Instant crash = stage.simulation().scheduler().now();
-            stage.await("eviction or loss of quorum", () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
+            stage.await("eviction or loss of quorum",
+                    () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
             assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("evicted, seed " + seed)
                 .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 150 : 1450));
-            assertThat(stage.passUntil(1000, () -> !survivor.quorum().held())).as("lost its quorum").isFalse();
+            assertThat(stage.advanceUntil(1000, () -> !survivor.quorum().held())).as("lost its quorum").isFalse();
             assertThat(survivor.leaseLeft()).as("lease, seed " + seed).isPositive();
         });
     }
@@ -116,13 +116,13 @@ class ArbiterSimulationTest {
     /** The connections are closed, so every member notices the partition immediately. */
     @Test
     void largerSideContinuesAfterPartition() {
-        Seeds.play(40, (seed) -> {
+        Seeds.run(40, (seed) -> {
             int moment = Math.floorMod(seed, 40);
-            Stage stage = new Stage(seed, ARBITER);
-            stage.pass(11 * moment);
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
+            stage.advance(11 * moment);
             SimNode one = List.of(stage.a(), stage.b(), stage.c()).get(moment % 3);
             stage.simulation().sides().split(List.of(one), 1, 2);
-            stage.pass(3000);
+            stage.advance(3000);
             assertThat(List.of(stage.a(), stage.b(), stage.c())).as("seed " + seed)
                 .filteredOn((node) -> node.quorum().held())
                 .hasSize(2)
@@ -132,16 +132,16 @@ class ArbiterSimulationTest {
 
     @Test
     void largerSideContinuesEvenIfTheIsolatedMemberNoticesThePartitionFirst() {
-        Seeds.play(25, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
-            stage.pass(11 * Math.floorMod(seed, 25));
+        Seeds.run(25, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
+            stage.advance(11 * Math.floorMod(seed, 25));
             stage.simulation().sides().split(List.of(stage.c()), 9000, 9100);
             stage.c().side().remove(stage.a());
-            stage.pass(150);
+            stage.advance(150);
             stage.c().side().remove(stage.b());
-            stage.pass(150);
+            stage.advance(150);
             stage.a().side().remove(stage.c());
-            stage.pass(3000);
+            stage.advance(3000);
             assertThat(List.of(stage.a(), stage.b(), stage.c())).filteredOn((node) -> node.quorum().held())
                 .containsExactly(stage.a(), stage.b());
         });
@@ -153,22 +153,22 @@ class ArbiterSimulationTest {
      */
     @Test
     void threeOfFiveKeepTheirQuorumWhenTheLinksToTheOthersFallSilentInTurn() {
-        Seeds.play(30, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
+        Seeds.run(30, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             List<SimNode> two = List.of(stage.a(), stage.b());
             List<SimNode> three = List.of(stage.c(), stage.join(), stage.join());
             Random random = new Random(seed);
-            stage.pass(random.nextInt(250));
+            stage.advance(random.nextInt(250));
             Set<Set<String>> silent = new HashSet<>();
-            stage.lose((from, way) -> silent.contains(new HashSet<>(List.of(from.address(), way.to()))));
+            stage.dropMessages((from, way) -> silent.contains(new HashSet<>(List.of(from.address(), way.to()))));
             List<Set<String>> links = new ArrayList<>();
             two.forEach((one) -> three.forEach((other) -> links.add(Set.of(one.address(), other.address()))));
             Collections.shuffle(links, random);
             for (Set<String> link : links) {
                 silent.add(link);
-                stage.pass(random.nextInt(30));
+                stage.advance(random.nextInt(30));
             }
-            assertThat(stage.passUntil(3000, () -> three.stream().anyMatch((node) -> !node.quorum().held())))
+            assertThat(stage.advanceUntil(3000, () -> three.stream().anyMatch((node) -> !node.quorum().held())))
                 .as("one of the three lost its quorum")
                 .isFalse();
             assertThat(two).noneMatch((node) -> node.quorum().held());
@@ -182,17 +182,17 @@ class ArbiterSimulationTest {
      */
     @Test
     void minorityMemberDoesNotEvictTwiceInARow() {
-        Seeds.play(25, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
+        Seeds.run(25, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
             stage.awaitRenewal(stage.c());
             List.of(stage.a(), stage.b())
                 .forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofMinutes(1)));
-            stage.lose((from, way) -> from.equals(stage.a()) && way.to(stage.c()));
+            stage.dropMessages((from, way) -> from.equals(stage.a()) && way.to(stage.c()));
             // Long enough for exactly one more confirmation.
-            stage.pass(350);
-            stage.lose((from, way) -> from.equals(stage.c()) != way.to(stage.c()));
+            stage.advance(350);
+            stage.dropMessages((from, way) -> from.equals(stage.c()) != way.to(stage.c()));
             stage.await("first eviction", () -> stage.c().quorum().required() == 2);
-            assertThat(stage.passUntil(1000, () -> stage.c().quorum().required() == 1)).as("second eviction")
+            assertThat(stage.advanceUntil(1000, () -> stage.c().quorum().required() == 1)).as("second eviction")
                 .isFalse();
         });
     }
@@ -203,11 +203,11 @@ class ArbiterSimulationTest {
      */
     @Test
     void killedMemberOfThreeIsEvictedImmediately() {
-        Seeds.play(25, (seed) -> {
-            Stage stage = new Stage(seed, ARBITER);
-            stage.pass(11 * Math.floorMod(seed, 25));
+        Seeds.run(25, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
+            stage.advance(11 * Math.floorMod(seed, 25));
             stage.simulation().kill(stage.c());
-            assertThat(stage.passUntil(250,
+            assertThat(stage.advanceUntil(250,
                     () -> stage.a().quorum().required() == 2 || stage.b().quorum().required() == 2))
                 .as("evicted within 250 ms")
                 .isTrue();
@@ -219,9 +219,9 @@ class ArbiterSimulationTest {
      */
     @Test
     void newlyAddedVoterContinuesWhenAllOthersCrash() {
-        Stage stage = new Stage(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
         SimNode late = stage.simulation().join();
-        stage.lose((from, way) -> way.to(late) && way.message() instanceof VotingMessage.TableAnswer);
+        stage.dropMessages((from, way) -> way.to(late) && way.message() instanceof VotingMessage.TableResponse);
         stage.await("fourth voter added", () -> stage.a().quorum().required() == 4);
         List.of(stage.a(), stage.b(), stage.c()).forEach(stage.simulation()::kill);
         stage.await("quorum as the only voter", () -> late.quorum().held() && late.quorum().required() == 1);
@@ -233,17 +233,17 @@ class ArbiterSimulationTest {
      */
     @Test
     void onlyOneSideContinuesWhenTheDatabaseLosesTheLatestArbiterRecord() {
-        Stage stage = new Stage(Seeds.one(), ARBITER);
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), ARBITER);
         SimArbiter arbiter = stage.simulation().arbiter();
         arbiter.cut(stage.b(), Duration.ofSeconds(3));
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.await("eviction of b", () -> stage.a().quorum().required() == 2 && !stage.b().quorum().held());
-        stage.pass(500);
+        stage.advance(500);
         arbiter.failOver();
         List.of(stage.a(), stage.c()).forEach((node) -> arbiter.cut(node, Duration.ofSeconds(6)));
         stage.await("quorum on b", () -> stage.b().quorum().held());
         assertThat(stage.a().quorum().held()).isTrue();
-        stage.pass(10_000);
+        stage.advance(10_000);
         assertThat(List.of(stage.a(), stage.b(), stage.c())).filteredOn((node) -> node.quorum().held())
             .containsExactly(stage.b());
     }

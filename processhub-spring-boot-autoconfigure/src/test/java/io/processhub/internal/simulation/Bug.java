@@ -22,7 +22,7 @@ enum Bug {
     NO_REPAIR,
 
     /** Tombstones are purged immediately, so a late update can revive a stopped child. */
-    NO_TOMBSTONES(Life.MANY_STOPS),
+    NO_TOMBSTONES(RunKind.MANY_STOPS),
 
     /** An exit is reported for the wrong incarnation. */
     STALE_EXIT,
@@ -34,45 +34,45 @@ enum Bug {
     EXIT_BEFORE_SAVED,
 
     /** A promotion does not demote the previously active replica. */
-    OTHERS_STAY_ACTIVE(Life.REPLICAS),
+    OTHERS_STAY_ACTIVE(RunKind.REPLICAS),
 
     /** The map promotes a replica without checking the expected epoch. */
-    PROMOTED_UNSEEN(Life.REPLICAS),
+    PROMOTED_WITHOUT_EPOCH_CHECK(RunKind.REPLICAS),
 
     /**
      * A promoted replica continues from the state that it loaded at startup instead of
      * the latest state.
      */
-    PROMOTED_FROM_MEMORY(Life.REPLICAS),
+    PROMOTED_FROM_MEMORY(RunKind.REPLICAS),
 
     /** Members do not exchange their settings. */
-    SETTINGS_UNTOLD(Life.DIFFERING_SETTINGS),
+    SETTINGS_NOT_SHARED(RunKind.DIFFERING_SETTINGS),
 
     /**
      * When partitions merge, the newer record keeps its spec even if the other record has
      * a later spec revision.
      */
-    LATER_SPEC_LOST(Life.CHANGES);
+    LATER_SPEC_LOST(RunKind.CHANGES);
 
     /** The kind of simulation run that exposes a bug quickly. */
-    enum Life {
+    enum RunKind {
 
         ORDINARY, MANY_STOPS, REPLICAS, DIFFERING_SETTINGS, CHANGES
 
     }
 
-    private final Life life;
+    private final RunKind runKind;
 
     Bug() {
-        this(Life.ORDINARY);
+        this(RunKind.ORDINARY);
     }
 
-    Bug(Life life) {
-        this.life = life;
+    Bug(RunKind runKind) {
+        this.runKind = runKind;
     }
 
-    Life life() {
-        return this.life;
+    RunKind runKind() {
+        return this.runKind;
     }
 
 }

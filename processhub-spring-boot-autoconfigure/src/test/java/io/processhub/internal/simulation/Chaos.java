@@ -41,11 +41,11 @@ final class Chaos {
      * it is {@code null}.
      */
     static int run(long seed, @Nullable Bug bug) {
-        return switch ((bug == null) ? Bug.Life.ORDINARY : bug.life()) {
+        return switch ((bug == null) ? Bug.RunKind.ORDINARY : bug.runKind()) {
             case ORDINARY -> run(seed, bug, new Divergence());
             case MANY_STOPS -> stopping(seed, bug);
             case REPLICAS -> replicating(seed, bug, new Divergence(), STANDBY_EVERYWHERE);
-            case DIFFERING_SETTINGS -> differing(seed, bug, new Divergence());
+            case DIFFERING_SETTINGS -> withDifferentSettings(seed, bug, new Divergence());
             case CHANGES -> changing(seed, bug, new Divergence());
         };
     }
@@ -75,9 +75,9 @@ final class Chaos {
     }
 
     /** Run with the given synchronization strategy. */
-    static int spreading(long seed, PartitionToleranceStrategy tolerance, SynchronizationStrategy strategy) {
+    static int withSynchronization(long seed, PartitionToleranceStrategy tolerance, SynchronizationStrategy strategy) {
         return run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().spreadBy(strategy);
+            run.simulation().setup().useSynchronization(strategy);
             run.play();
         });
     }
@@ -86,9 +86,9 @@ final class Chaos {
      * Run with members whose settings differ, as during a rolling deployment. Every child
      * must end up where the oldest member's settings place it.
      */
-    static int differing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
+    static int withDifferentSettings(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
         return run(seed, bug, tolerance, (run) -> {
-            run.simulation().setup().differ();
+            run.simulation().setup().useDifferentSettings();
             run.play();
         });
     }
@@ -97,20 +97,20 @@ final class Chaos {
      * Run a long simulation in which the cluster is continually refilled to five members.
      * @param actions the number of faults and client calls
      */
-    static int live(long seed, int actions, SynchronizationStrategy strategy) {
+    static int longRun(long seed, int actions, SynchronizationStrategy strategy) {
         return run(seed, null, new Divergence(), (run) -> {
-            run.simulation().setup().spreadBy(strategy);
-            run.live(actions);
+            run.simulation().setup().useSynchronization(strategy);
+            run.longRun(actions);
         });
     }
 
     /**
      * Run with operator actions: cordoning, uncordoning, weight changes and rebalancing.
      */
-    static int operating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
+    static int withOperatorActions(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
         return run(seed, null, tolerance, (run) -> {
             run.withOperators();
-            run.simulation().setup().replicateBy(redundancy);
+            run.simulation().setup().useRedundancy(redundancy);
             run.play();
         });
     }
@@ -119,18 +119,21 @@ final class Chaos {
      * Run with a database arbiter that is intermittently slow or unreachable for some or
      * all members.
      */
-    static int arbitrating(long seed, PartitionToleranceStrategy tolerance) {
+    static int withArbiterFaults(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.mishaps().troubleArbiter();
+            run.faults().injectArbiterFaults();
             run.play();
         });
     }
 
-    /** Like {@link #arbitrating}, with database failovers that lose the latest write. */
+    /**
+     * Like {@link #withArbiterFaults}, with database failovers that lose the latest
+     * write.
+     */
     static int failingOver(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.mishaps().troubleArbiter();
-            run.mishaps().failOver();
+            run.faults().injectArbiterFaults();
+            run.faults().failOver();
             run.play();
         });
     }
@@ -138,7 +141,7 @@ final class Chaos {
     /** Like {@link #fight}, with an unreliable database arbiter. */
     static int fightWithArbiter(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.mishaps().troubleArbiter();
+            run.faults().injectArbiterFaults();
             run.fight();
         });
     }
@@ -149,16 +152,16 @@ final class Chaos {
      */
     static int steppingArbiterClock(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.mishaps().troubleArbiter();
-            run.mishaps().stepArbiterClock(Duration.ZERO, seed % 2 == 0);
+            run.faults().injectArbiterFaults();
+            run.faults().stepArbiterClock(Duration.ZERO, seed % 2 == 0);
             run.fight();
         });
     }
 
     /** Run with partial partitions in which a member can reach only the oldest member. */
-    static int secluding(long seed, PartitionToleranceStrategy tolerance) {
+    static int withPartialPartitions(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.withSeclusions();
+            run.withPartialPartitions();
             run.play();
         });
     }
@@ -167,7 +170,7 @@ final class Chaos {
      * Run with hubs that stop while their nodes stay in the cluster, and with delayed
      * hello messages that may arrive after the goodbye.
      */
-    static int parting(long seed, PartitionToleranceStrategy tolerance) {
+    static int withStoppingHubs(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
             // A lost goodbye would look like the crash of a member whose node is still
             // present.
@@ -175,7 +178,7 @@ final class Chaos {
             run.simulation().keepNodes();
             run.simulation()
                 .network()
-                .weather((from, to, message) -> (message instanceof Message.Hello && run.random().nextInt(3) == 0)
+                .delayRule((from, to, message) -> (message instanceof Message.Hello && run.random().nextInt(3) == 0)
                         ? Duration.ofMillis(run.random().nextInt(3000)) : Duration.ZERO);
             run.play();
         });
@@ -185,13 +188,13 @@ final class Chaos {
      * Run with lost map responses to stop commands. The children are started again before
      * or after the stops are retried.
      */
-    static int renewing(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, RandomLife::renew);
+    static int withRetriedStops(long seed, PartitionToleranceStrategy tolerance) {
+        return run(seed, null, tolerance, RandomRun::stopAndStartAgain);
     }
 
     /** Run with CPU-starved members that are partitioned and merge again. */
     static int starving(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, RandomLife::starve);
+        return run(seed, null, tolerance, RandomRun::starve);
     }
 
     private static MigrationStrategy hotSwap(boolean handover) {
@@ -205,9 +208,9 @@ final class Chaos {
     static long handover(long seed) {
         long[] continuations = { 0 };
         run(seed, null, new Divergence(), (run) -> {
-            run.simulation().setup().moveBy(hotSwap(true));
+            run.simulation().setup().useMigration(hotSwap(true));
             run.play();
-            continuations[0] = run.simulation().memory().continuations();
+            continuations[0] = run.simulation().stateCheck().continuations();
         });
         return continuations[0];
     }
@@ -215,7 +218,7 @@ final class Chaos {
     /** Run with many children that fail to start and are relocated to another member. */
     static int relocating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy strategy) {
         return run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().replicateBy(strategy);
+            run.simulation().setup().useRedundancy(strategy);
             run.simulation().setup().failStarts();
             run.play();
         });
@@ -234,11 +237,11 @@ final class Chaos {
      * Run with strategies that throw at random, and add the names of the methods that
      * threw to {@code thrown}.
      */
-    static int moody(long seed, PartitionToleranceStrategy tolerance, Set<String> thrown) {
+    static int withStrategyFaults(long seed, PartitionToleranceStrategy tolerance, Set<String> thrown) {
         return run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().spoil(thrown);
+            run.simulation().setup().injectStrategyFaults(thrown);
             if (seed % 2 == 0) {
-                run.simulation().setup().spreadBy(new Gossip());
+                run.simulation().setup().useSynchronization(new Gossip());
             }
             run.play();
         });
@@ -248,7 +251,7 @@ final class Chaos {
     static int replicating(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
         return run(seed, bug, tolerance, (run) -> {
-            run.simulation().setup().replicateBy(strategy);
+            run.simulation().setup().useRedundancy(strategy);
             run.play();
         });
     }
@@ -260,9 +263,9 @@ final class Chaos {
     static long promotions(long seed, PartitionToleranceStrategy tolerance) {
         long[] promotions = { 0 };
         run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().replicateBy(WARM_STANDBY);
+            run.simulation().setup().useRedundancy(WARM_STANDBY);
             run.play();
-            promotions[0] = run.simulation().memory().promotions();
+            promotions[0] = run.simulation().stateCheck().promotions();
         });
         return promotions[0];
     }
@@ -273,13 +276,13 @@ final class Chaos {
      */
     static int fightForRoles(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().replicateBy(WARM_STANDBY);
+            run.simulation().setup().useRedundancy(WARM_STANDBY);
             run.fight();
         });
     }
 
     private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, RandomLife::play);
+        return run(seed, bug, tolerance, RandomRun::play);
     }
 
     /**
@@ -287,7 +290,7 @@ final class Chaos {
      * members for a quorum then join.
      */
     static int growAndShrink(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, RandomLife::growAndShrink);
+        return run(seed, null, tolerance, RandomRun::growAndShrink);
     }
 
     /**
@@ -296,24 +299,24 @@ final class Chaos {
      * settles.
      */
     static int fight(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, RandomLife::fight);
+        return run(seed, null, tolerance, RandomRun::fight);
     }
 
     /**
      * Run with members that restart at new addresses, sometimes a majority at once. At
      * one point, two live members share a name.
      */
-    static int comingBackElsewhere(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, RandomLife::comeBackElsewhere);
+    static int withNewAddresses(long seed, PartitionToleranceStrategy tolerance) {
+        return run(seed, null, tolerance, RandomRun::restartAtNewAddresses);
     }
 
     private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
-            Consumer<RandomLife> course) {
+            Consumer<RandomRun> course) {
         Simulation simulation = new Simulation(seed, bug, tolerance);
-        simulation.setup().moveBy(MOVES.get((int) (seed % MOVES.size())));
+        simulation.setup().useMigration(MOVES.get((int) (seed % MOVES.size())));
         try {
-            course.accept(new RandomLife(simulation));
-            return simulation.client().answers();
+            course.accept(new RandomRun(simulation));
+            return simulation.client().completedCalls();
         }
         catch (AssertionError | RuntimeException ex) {
             throw new AssertionError(

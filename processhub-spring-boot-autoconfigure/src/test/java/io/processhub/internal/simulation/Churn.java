@@ -38,7 +38,7 @@ final class Churn {
 
     private Churn(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
         this.simulation = new Simulation(seed, null, tolerance);
-        this.simulation.setup().replicateBy(redundancy);
+        this.simulation.setup().useRedundancy(redundancy);
         this.simulation.setup().setClocks(Duration.ofMillis(100));
         this.random = this.simulation.scheduler().random();
     }
@@ -49,12 +49,12 @@ final class Churn {
      * return.
      */
     static void crashOfThree(long seed) {
-        Stage stage = new Stage(seed, new MajorityQuorum(MEMBERS, true));
+        ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(MEMBERS, true));
         List<SimNode> lost = List.of(stage.c(), stage.join(), stage.join());
         lost.forEach(stage.simulation()::kill);
-        lost.forEach(stage.simulation()::succeed);
+        lost.forEach(stage.simulation()::restartInPlace);
         List<SimNode> here = stage.simulation().alive();
-        if (!stage.passUntil(10_000, () -> here.stream().allMatch((node) -> node.quorum().held()))) {
+        if (!stage.advanceUntil(10_000, () -> here.stream().allMatch((node) -> node.quorum().held()))) {
             throw new AssertionError("seed " + seed + ": five connected members have no quorum");
         }
     }
@@ -73,19 +73,19 @@ final class Churn {
     }
 
     /**
-     * Simulate what {@code RunningHubTest} does to real members: members also pause, and
+     * Simulate what {@code SoakClusterTest} does to real members: members also pause, and
      * a draining member's successor joins at a new address without waiting for it to
      * leave.
      */
-    static int restless(long seed, PartitionToleranceStrategy tolerance) {
-        return play(seed, new Churn(seed, tolerance, new Singularity()), Churn::stir);
+    static int withPauses(long seed, PartitionToleranceStrategy tolerance) {
+        return play(seed, new Churn(seed, tolerance, new Singularity()), Churn::pauseAndReplace);
     }
 
     private static int play(long seed, Churn churn, Consumer<Churn> run) {
         try {
             churn.begin();
             run.accept(churn);
-            return churn.simulation.client().answers();
+            return churn.simulation.client().completedCalls();
         }
         catch (AssertionError ex) {
             throw new AssertionError(
@@ -95,11 +95,11 @@ final class Churn {
 
     private void begin() {
         IntStream.range(0, MEMBERS).forEach((i) -> this.members.add(this.simulation.join()));
-        this.simulation.meet();
+        this.simulation.awaitDiscovery();
         this.simulation.client().start(this.members.getFirst(), CHILDREN);
     }
 
-    private void stir() {
+    private void pauseAndReplace() {
         this.simulation.run(Duration.ofSeconds(5));
         SimNode missing = null;
         for (int i = 0; i < EVENTS / 2; i++) {
@@ -110,7 +110,7 @@ final class Churn {
                 node.pause(this.simulation.scheduler().millis(200, 2200));
             }
             else if (missing == null) {
-                go(node);
+                drainOrCrash(node);
                 missing = node;
             }
             else {
@@ -121,38 +121,38 @@ final class Churn {
         if (missing != null) {
             replace(missing);
         }
-        this.simulation.settling().settleAlone();
+        this.simulation.settling().settleWithoutReset();
     }
 
     private void replace(SimNode gone) {
         this.members.set(this.members.indexOf(gone),
-                gone.isAlive() ? this.simulation.join() : this.simulation.succeed(gone));
+                gone.isAlive() ? this.simulation.join() : this.simulation.restartInPlace(gone));
     }
 
     private void play() {
         int mostMissing = 1 + this.random.nextInt(2);
         for (int i = 0; i < EVENTS; i++) {
             this.simulation.run(Duration.ofMillis(this.random.nextInt(2000)));
-            comeOrGo(mostMissing);
+            restartOrRemove(mostMissing);
         }
         List<SimNode> missing = this.members.stream().filter((node) -> !node.isStaying()).toList();
-        missing.stream().skip(this.random.nextInt(2)).forEach(this::comeBack);
-        this.simulation.settling().settleAlone();
+        missing.stream().skip(this.random.nextInt(2)).forEach(this::restart);
+        this.simulation.settling().settleWithoutReset();
     }
 
-    private void comeOrGo(int mostMissing) {
+    private void restartOrRemove(int mostMissing) {
         List<SimNode> gone = this.members.stream().filter((node) -> !node.isAlive()).toList();
         List<SimNode> staying = this.members.stream().filter(SimNode::isStaying).toList();
         boolean full = MEMBERS - staying.size() >= mostMissing;
         if (!gone.isEmpty() && (full || this.random.nextBoolean())) {
-            comeBack(any(gone));
+            restart(any(gone));
         }
         else if (!full) {
-            go(any(staying));
+            drainOrCrash(any(staying));
         }
     }
 
-    private void go(SimNode node) {
+    private void drainOrCrash(SimNode node) {
         if (this.random.nextInt(3) == 0) {
             this.simulation.note("drain " + node.name());
             node.drain();
@@ -165,11 +165,11 @@ final class Churn {
     /**
      * Start a new member at the given member's address as soon as the address is free.
      */
-    private void comeBack(SimNode gone) {
+    private void restart(SimNode gone) {
         while (gone.isAlive()) {
             this.simulation.run(Duration.ofSeconds(1));
         }
-        this.members.set(this.members.indexOf(gone), this.simulation.succeed(gone));
+        this.members.set(this.members.indexOf(gone), this.simulation.restartInPlace(gone));
     }
 
     private SimNode any(List<SimNode> nodes) {

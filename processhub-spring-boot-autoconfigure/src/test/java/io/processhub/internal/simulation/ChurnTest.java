@@ -4,13 +4,13 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.Seeds;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,7 +42,7 @@ class ChurnTest {
     @ParameterizedTest
     @MethodSource("threeOfFive")
     void allChildrenEventuallyRunWhenMembersPauseAndSuccessorsJoinEarly(PartitionToleranceStrategy tolerance) {
-        assertThat(Seeds.sum(2 * SEEDS, (seed) -> Churn.restless(seed, tolerance))).as("completed client calls")
+        assertThat(Seeds.sum(2 * SEEDS, (seed) -> Churn.withPauses(seed, tolerance))).as("completed client calls")
             .isPositive();
     }
 

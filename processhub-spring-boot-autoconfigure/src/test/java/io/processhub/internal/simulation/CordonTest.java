@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
-import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -66,7 +66,7 @@ class CordonTest {
     @MethodSource
     void operatorActionsNeverLoseOrDuplicateChildren(PartitionToleranceStrategy tolerance,
             RedundancyStrategy redundancy) {
-        long answers = Seeds.sum(5, (seed) -> Chaos.operating(seed, tolerance, redundancy));
+        long answers = Seeds.sum(5, (seed) -> Chaos.withOperatorActions(seed, tolerance, redundancy));
         assertThat(answers).as("completed client calls").isPositive();
     }
 

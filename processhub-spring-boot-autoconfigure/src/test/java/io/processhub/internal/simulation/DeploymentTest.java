@@ -12,8 +12,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Member;
-import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,7 +104,7 @@ class DeploymentTest {
         this.simulation.setup().deploy(to);
         old.forEach((node) -> {
             leave(node);
-            up(this.simulation.succeed(node));
+            up(this.simulation.restartInPlace(node));
         });
         this.simulation.settling().settle(false);
         return movesOfEach();

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.Seeds;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,7 +25,7 @@ class GossipSimulationTest {
     @ParameterizedTest
     @MethodSource
     void invariantsHoldWithGossip(PartitionToleranceStrategy tolerance, SynchronizationStrategy gossip) {
-        long answers = Seeds.sum(5, (seed) -> Chaos.spreading(seed, tolerance, gossip));
+        long answers = Seeds.sum(5, (seed) -> Chaos.withSynchronization(seed, tolerance, gossip));
         assertThat(answers).as("completed client calls").isPositive();
     }
 

@@ -13,9 +13,9 @@ final class Invariants {
 
     private final Scheduler scheduler;
 
-    private final Setup setup;
+    private final SimSettings setup;
 
-    private final Map<ChildKey, Turn> lastActive = new HashMap<>();
+    private final Map<ChildKey, Activation> lastActive = new HashMap<>();
 
     /**
      * Until this time a child may be active twice, because the arbiter has lost the
@@ -25,7 +25,7 @@ final class Invariants {
 
     private long checked;
 
-    Invariants(Simulation simulation, Scheduler scheduler, Setup setup) {
+    Invariants(Simulation simulation, Scheduler scheduler, SimSettings setup) {
         this.simulation = simulation;
         this.scheduler = scheduler;
         this.setup = setup;
@@ -46,10 +46,10 @@ final class Invariants {
             return;
         }
         this.checked = changes;
-        if (!this.simulation.excuses().isExcusedAsApart()) {
-            Inventory.running(this.simulation.alive(), false)
-                .checkMost(this.simulation.mostClaims(), this.setup.hasOneActive(),
-                        this.simulation.excuses()::isExcused);
+        if (!this.simulation.exemptions().isExemptDueToPartition()) {
+            ReplicaInventory.running(this.simulation.alive(), false)
+                .checkLimits(this.simulation.maxClaims(), this.setup.hasOneActive(),
+                        this.simulation.exemptions()::isExempt);
         }
     }
 
@@ -90,7 +90,7 @@ final class Invariants {
      * has used.
      */
     private void checkOrder(ChildKey key, long epoch, SimNode node) {
-        Turn last = this.lastActive.put(key, new Turn(epoch, node));
+        Activation last = this.lastActive.put(key, new Activation(epoch, node));
         if (last != null && (last.epoch() > epoch || last.epoch() == epoch && last.node() != node)) {
             throw new AssertionError(key + " active under " + epoch + " on " + node.name() + " after " + last.epoch()
                     + " on " + last.node().name());
@@ -99,11 +99,11 @@ final class Invariants {
 
     /** Return whether the child has been active under this epoch or a later one. */
     boolean wasActive(ChildKey key, long epoch) {
-        Turn last = this.lastActive.get(key);
+        Activation last = this.lastActive.get(key);
         return last != null && last.epoch() >= epoch;
     }
 
-    private record Turn(long epoch, SimNode node) {
+    private record Activation(long epoch, SimNode node) {
     }
 
 }

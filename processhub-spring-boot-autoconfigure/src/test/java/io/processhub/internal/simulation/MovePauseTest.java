@@ -7,11 +7,11 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.RedundancyStrategy;
-import io.processhub.Seeds;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +27,7 @@ class MovePauseTest {
 
     /** Start two members that run all children, then pause migrations. */
     private List<SimNode> paused(RedundancyStrategy redundancy) {
-        this.simulation.setup().replicateBy(redundancy);
+        this.simulation.setup().useRedundancy(redundancy);
         this.simulation.setup().calmChildren();
         List<SimNode> members = List.of(this.simulation.join(), this.simulation.join());
         this.simulation.network().calm();

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** Reloads the project's classes with one {@link Mutant} applied. */
-final class MutantLoader extends OwnLoader {
+final class MutantLoader extends TransformingClassLoader {
 
     private static final ClassDesc INSTANT = ClassDesc.of(Instant.class.getName());
 
@@ -61,7 +61,7 @@ final class MutantLoader extends OwnLoader {
             });
         }
         else {
-            builder.withCode((body) -> answer(body, TypeKind.from(type)));
+            builder.withCode((body) -> returnConstant(body, TypeKind.from(type)));
         }
     }
 
@@ -75,7 +75,7 @@ final class MutantLoader extends OwnLoader {
         }
     }
 
-    private void answer(CodeBuilder body, TypeKind kind) {
+    private void returnConstant(CodeBuilder body, TypeKind kind) {
         int answer = (this.mutant.change() == Mutant.Change.YES) ? 1 : 0;
         if (kind == TypeKind.LONG) {
             body.loadConstant((long) answer);
@@ -88,18 +88,19 @@ final class MutantLoader extends OwnLoader {
 
     /** Run one seed with the mutated class. */
     void run(long seed) throws ReflectiveOperationException {
-        if (this.mutant.story() != null) {
-            var play = method(Story.class, "play", String.class, long.class);
-            play.invoke(null, this.mutant.story().name(), seed);
+        if (this.mutant.scenario() != null) {
+            var play = method(ScriptedScenario.class, "play", String.class, long.class);
+            play.invoke(null, this.mutant.scenario().name(), seed);
             return;
         }
-        switch (this.mutant.life()) {
+        switch (this.mutant.runKind()) {
             case FIGHT -> fight("fight", seed);
             case FIGHT_FOR_ROLES -> fight("fightForRoles", seed);
-            case BEFORE_ARBITER -> {
-                Object arbiter = loadClass(OURS + "partition.DatabaseArbiter").getConstructor(Duration.class)
+            case WITH_ARBITER -> {
+                Object arbiter = loadClass(PROJECT_PACKAGE + "partition.DatabaseArbiter").getConstructor(Duration.class)
                     .newInstance(Duration.ofSeconds(15));
-                method(Chaos.class, "fightWithArbiter", long.class, loadClass(OURS + "PartitionToleranceStrategy"))
+                method(Chaos.class, "fightWithArbiter", long.class,
+                        loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy"))
                     .invoke(null, seed, arbiter);
             }
             case CRASH_OF_THREE -> method(Churn.class, "crashOfThree", long.class).invoke(null, seed);
@@ -107,10 +108,11 @@ final class MutantLoader extends OwnLoader {
     }
 
     private void fight(String life, long seed) throws ReflectiveOperationException {
-        Object tolerance = loadClass(OURS + "partition.MajorityQuorum").getConstructor(int.class, boolean.class)
+        Object tolerance = loadClass(PROJECT_PACKAGE + "partition.MajorityQuorum")
+            .getConstructor(int.class, boolean.class)
             .newInstance(1, true);
-        method(Chaos.class, life, long.class, loadClass(OURS + "PartitionToleranceStrategy")).invoke(null, seed,
-                tolerance);
+        method(Chaos.class, life, long.class, loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy")).invoke(null,
+                seed, tolerance);
     }
 
 }

@@ -6,9 +6,9 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +36,7 @@ class NodesWithoutHubTest {
 
     @Test
     void quorumDoesNotWaitForNodesWithoutAHub() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
             simulation.joinWithoutHub();
             SimNode first = simulation.join();
@@ -50,7 +50,7 @@ class NodesWithoutHubTest {
 
     @Test
     void shortLivedNodeWithoutAHubIsNotCountedAsALostMember() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Simulation simulation = simulation(seed, new MajorityQuorum(1, true));
             SimNode other = simulation.joinWithoutHub();
             SimNode only = simulation.join();
@@ -63,7 +63,7 @@ class NodesWithoutHubTest {
 
     @Test
     void restartedHubRecoversRecordsStoredOnNodesWithoutAHub() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             Simulation simulation = simulation(seed, new Divergence());
             SimNode first = simulation.join();
             simulation.joinWithoutHub();

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.Seeds;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,8 +18,8 @@ class PartialPartitionTest {
 
     private static final int SEEDS = 2;
 
-    private static Stage five(long seed) {
-        Stage stage = new Stage(seed, new MajorityQuorum(1, true));
+    private static ScenarioCluster five(long seed) {
+        ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
         stage.join();
         stage.join();
         return stage;
@@ -31,15 +31,16 @@ class PartialPartitionTest {
      */
     @Test
     void childOfAMemberThatReachesOnlyTheOldestRunsElsewhereUntilTheNetworkHeals() {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = five(seed);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = five(seed);
             SimNode secluded = stage.simulation().alive().getLast();
             ChildKey key = stage.child(secluded, stage.b());
             stage.run(key, secluded);
-            stage.simulation().network().seclude(secluded, stage.simulation().alive(), Duration.ofSeconds(60));
-            assertThat(stage.passUntil(7000, () -> stage.b().active().containsKey(key))).as("taken over, seed %d", seed)
+            stage.simulation().network().isolate(secluded, stage.simulation().alive(), Duration.ofSeconds(60));
+            assertThat(stage.advanceUntil(7000, () -> stage.b().active().containsKey(key)))
+                .as("taken over, seed %d", seed)
                 .isTrue();
-            stage.pass(60_000);
+            stage.advance(60_000);
             stage.awaitActive(key, secluded);
             assertThat(stage.b().members()).as("members, seed %d", seed).hasSize(5);
         });
@@ -47,8 +48,8 @@ class PartialPartitionTest {
 
     @Test
     void childrenAreUnaffectedWhenOnlyTheOldestConnectsTwoHalves() {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = five(seed);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = five(seed);
             List<SimNode> nodes = stage.simulation().alive();
             nodes.forEach((node) -> stage.run(stage.child(node, (node == stage.a()) ? stage.b() : stage.a()), node));
             long changes = nodes.stream().mapToLong(SimNode::changes).sum();
@@ -58,8 +59,9 @@ class PartialPartitionTest {
                     stage.simulation().network().cut(other, one, Duration.ofSeconds(30));
                 }
             }
-            stage.pass(40_000);
-            assertThat(nodes.stream().mapToLong(SimNode::changes).sum()).as("child starts and claim changes, seed %d", seed)
+            stage.advance(40_000);
+            assertThat(nodes.stream().mapToLong(SimNode::changes).sum())
+                .as("child starts and claim changes, seed %d", seed)
                 .isEqualTo(changes);
             assertThat(nodes).as("active, seed %d", seed).allSatisfy((node) -> assertThat(node.active()).isNotEmpty());
         });

@@ -13,12 +13,12 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
-import io.processhub.Seeds;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,7 +40,7 @@ class QuarantineSimulationTest {
     @ParameterizedTest(name = "{0} ms after its start")
     @ValueSource(ints = { 0, 8_000 })
     void theLastOfThreeMembersSurvivesAndRunsTheHealthyChildren(int delay) {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3).start(HEALTHY).start(List.of(CULPRIT));
             cluster.runCulprit(delay, 40, false);
             cluster.assertContained(2);
@@ -49,7 +49,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aCulpritOfTheHealthyTypeIsRecognizedAsTheNewestChild() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3).start(HEALTHY);
             cluster.start(List.of(Simulation.spec(CULPRIT.key()))).runCulprit(500, 20, false);
             cluster.assertContained(2);
@@ -58,7 +58,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aCulpritThatResemblesTheHealthyChildrenIsFoundByTrialStarts() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             List<ChildSpec> all = new ArrayList<>(HEALTHY);
             all.add(Simulation.spec(CULPRIT.key()));
             Cluster cluster = new Cluster(seed, new Divergence()).join(5).start(all);
@@ -70,7 +70,7 @@ class QuarantineSimulationTest {
     @ParameterizedTest(name = "quorum: {0}")
     @ValueSource(booleans = { false, true })
     void theCrashesEndWhenMembersAreRestarted(boolean quorum) {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, quorum ? new MajorityQuorum(3, true) : new Divergence()).join(3);
             cluster.start(HEALTHY).start(List.of(CULPRIT)).runCulprit(4_000, 90, true);
             cluster.assertContained(3);
@@ -80,7 +80,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aMemberThatJoinsBetweenTwoCrashesCountsBoth() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(2).start(HEALTHY).start(List.of(CULPRIT));
             cluster.simulation.kill(cluster.holder(CULPRIT.key()));
             SimNode taker = cluster.pass(1).holder(CULPRIT.key());
@@ -96,7 +96,7 @@ class QuarantineSimulationTest {
 
     @Test
     void theCrashesEndWhenOneOfTwoMembersIsRestarted() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(2).start(HEALTHY).start(List.of(CULPRIT));
             cluster.runCulprit(8_000, 90, true);
             cluster.assertContained(3);
@@ -105,10 +105,10 @@ class QuarantineSimulationTest {
 
     @Test
     void aStandbyOfTheCulpritIsNotActivated() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence());
             cluster.simulation.setup()
-                .replicateBy(new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
+                .useRedundancy(new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                         Replication.Signal.NONE));
             cluster.join(3).start(HEALTHY).start(List.of(CULPRIT)).runCulprit(1_000, 20, false);
             cluster.assertContained(2);
@@ -117,7 +117,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aTemporaryCulpritCrashesOneMemberAndOtherTemporaryChildrenAreTakenOver() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3);
             cluster.start(HEALTHY.stream().map((spec) -> spec.restart(TEMPORARY)).toList());
             cluster.start(List.of(CULPRIT.restart(TEMPORARY))).runCulprit(1_000, 10, false);
@@ -127,7 +127,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aQuarantineOutlastsMovesAndCrashesUntilTheChildIsRestarted() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(4).start(HEALTHY);
             cluster.start(List.of(CULPRIT.restart(TEMPORARY))).runCulprit(0, 5, false);
             cluster.holder(CULPRIT.key()).drain();
@@ -147,7 +147,7 @@ class QuarantineSimulationTest {
 
     @Test
     void aTemporaryChildIsReleasedWhenItsMemberWasOnlyDisconnected() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new MajorityQuorum(3, true)).join(3);
             cluster.start(List.of(CULPRIT.restart(TEMPORARY)));
             cluster.simulation.sides().split(List.of(cluster.holder(CULPRIT.key())), 5, 200);
@@ -162,7 +162,7 @@ class QuarantineSimulationTest {
     @ParameterizedTest(name = "the same member: {0}")
     @ValueSource(booleans = { true, false })
     void membersThatAreDisconnectedAndReturnDoNotCountAsCrashes(boolean same) {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new MajorityQuorum(3, true)).join(3)
                 .start(HEALTHY)
                 .start(List.of(CULPRIT));
@@ -179,7 +179,7 @@ class QuarantineSimulationTest {
 
     @Test
     void twoUnrelatedCrashesInARowDelayNoChild() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3).start(HEALTHY);
             for (int i = 0; i < 2; i++) {
                 cluster.simulation.kill(cluster.holder(HEALTHY.getFirst().key()));
@@ -191,13 +191,13 @@ class QuarantineSimulationTest {
 
     @Test
     void aMemberThatIsKilledAgainAndAgainDelaysNoChild() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3).start(HEALTHY);
             SimNode unlucky = cluster.simulation.alive().getLast();
             for (int i = 0; i < 4; i++) {
                 cluster.simulation.kill(unlucky);
                 assertThat(cluster.pass(1).active()).hasSameSizeAs(HEALTHY);
-                unlucky = cluster.simulation.succeed(unlucky);
+                unlucky = cluster.simulation.restartInPlace(unlucky);
                 cluster.pass(10);
             }
         });
@@ -205,7 +205,7 @@ class QuarantineSimulationTest {
 
     @Test
     void anInnocentSuspectRunsAgainWhenAMemberJoins() {
-        Seeds.play(2, (seed) -> {
+        Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(3).start(HEALTHY).start(List.of(CULPRIT));
             for (int i = 0; i < 2; i++) {
                 cluster.simulation.kill(cluster.holder(CULPRIT.key()));

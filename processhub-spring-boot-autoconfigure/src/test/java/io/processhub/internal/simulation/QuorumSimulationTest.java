@@ -8,10 +8,10 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.Seeds;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,9 +30,9 @@ class QuorumSimulationTest {
      * Seeds that detected each mutant previously. The search starts there only to save
      * time.
      */
-    private static final Map<Mutant, Integer> FOUND_BY = Map.of(Mutant.NO_WAIT, 35, Mutant.LATE_ANSWERS, 142,
-            Mutant.UNFENCED, 26, Mutant.RULED_BLINDLY, 9, Mutant.SILENT_TAKEN_FOR_DEAD, 331, Mutant.LATE_BEFORE_ARBITER,
-            20);
+    private static final Map<Mutant, Integer> FOUND_BY = Map.of(Mutant.NO_WAIT, 35, Mutant.LATE_RESPONSES, 142,
+            Mutant.UNFENCED, 26, Mutant.ARBITER_SKIPS_COMPARE, 9, Mutant.SILENT_TAKEN_FOR_DEAD, 331,
+            Mutant.LATE_RESPONSES_WITH_ARBITER, 20);
 
     private static void play(int seeds, LongUnaryOperator run) {
         assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
@@ -53,13 +53,13 @@ class QuorumSimulationTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void invariantsHoldWhenMembersRestartAtNewAddresses(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 5, (seed) -> Chaos.comingBackElsewhere(seed, tolerance));
+        play(SEEDS / 5, (seed) -> Chaos.withNewAddresses(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     void invariantsHoldWhenMembersReachOnlyTheOldest(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 5, (seed) -> Chaos.secluding(seed, tolerance));
+        play(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
     }
 
     @Test
@@ -98,11 +98,11 @@ class QuorumSimulationTest {
     }
 
     /**
-     * Return the mutants that need no {@link Story}. {@link VotingStoriesTest} covers the
-     * rest.
+     * Return the mutants that need no {@link ScriptedScenario}.
+     * {@link VotingScenariosTest} covers the rest.
      */
     static Stream<Mutant> mutantsForRandomRuns() {
-        return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.story() == null);
+        return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.scenario() == null);
     }
 
     private static boolean isFound(MutantLoader loader, long seed) throws ReflectiveOperationException {

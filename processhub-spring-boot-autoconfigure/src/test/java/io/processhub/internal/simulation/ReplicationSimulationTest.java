@@ -13,7 +13,6 @@ import io.processhub.Claim;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
-import io.processhub.Seeds;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
@@ -24,6 +23,7 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,8 +84,8 @@ class ReplicationSimulationTest {
     void activeRoleDoesNotMoveWhenMembersRejoin(PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
         simulation.network().calm();
-        simulation.setup().moveBy(new HotSwap(true));
-        simulation.setup().replicateBy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));
+        simulation.setup().useMigration(new HotSwap(true));
+        simulation.setup().useRedundancy(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE));
         List<SimNode> nodes = Stream.generate(simulation::join).limit(4).toList();
         simulation.run(Duration.ofSeconds(20));
         simulation.client()
@@ -103,7 +103,7 @@ class ReplicationSimulationTest {
         assertThat(node.isAlive()).isFalse();
         Map<ChildKey, Claim> before = actives(simulation);
         assertThat(before).hasSize(40);
-        simulation.succeed(node);
+        simulation.restartInPlace(node);
         simulation.run(Duration.ofSeconds(40));
         assertThat(actives(simulation)).isEqualTo(before);
     }

@@ -21,13 +21,13 @@ final class Scheduler {
      * The maximum number of events in one {@link #run} call. It detects a member that
      * responds to every event with another one.
      */
-    private static final long MOST_EVENTS = 400_000;
+    private static final long MAX_EVENTS = 400_000;
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
     private long count;
 
-    private long played;
+    private long executed;
 
     Scheduler(long seed) {
         this.random = new Random(seed);
@@ -64,17 +64,17 @@ final class Scheduler {
         at(this.now.plus(delay), action);
     }
 
-    long played() {
-        return this.played;
+    long executed() {
+        return this.executed;
     }
 
     /** Run the events that are due within the duration, and the check after each one. */
     void run(Duration duration, Runnable check) {
         Instant end = this.now.plus(duration);
-        long most = this.played + MOST_EVENTS;
+        long most = this.executed + MAX_EVENTS;
         while (!this.events.isEmpty() && !this.events.element().at().isAfter(end)) {
             Event event = this.events.remove();
-            if (++this.played > most) {
+            if (++this.executed > most) {
                 throw new AssertionError("the cluster never becomes idle");
             }
             this.now = event.at();

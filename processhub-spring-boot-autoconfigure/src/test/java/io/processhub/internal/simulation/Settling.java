@@ -6,28 +6,28 @@ import java.util.List;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.LongRun;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.support.LongRun;
 
 /**
  * The final phase of a simulation run: faults stop, and the cluster gets time to converge
- * before the {@link Audit}.
+ * before the {@link ConvergenceAudit}.
  */
 final class Settling {
 
     private static final Duration QUIET = Duration.ofSeconds(60);
 
-    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * The minimum time to wait. Only long test runs verify for a full minute that a
      * converged cluster stays converged.
      */
-    private static final Duration LEAST_QUIET = Duration.ofSeconds(LongRun.size(5, 60));
+    private static final Duration MIN_QUIET = Duration.ofSeconds(LongRun.size(5, 60));
 
     /** The number of seconds within which members must regain a quorum if they can. */
-    private static final int MOST_ROUNDS = 60;
+    private static final int QUORUM_TIMEOUT_SECONDS = 60;
 
     /**
      * The final period without message delays, so that no member loses its lease just
@@ -39,24 +39,24 @@ final class Settling {
 
     private final Scheduler scheduler;
 
-    private final Setup setup;
+    private final SimSettings setup;
 
-    private final Audit audit;
+    private final ConvergenceAudit audit;
 
     private boolean moved;
 
-    Settling(Simulation simulation, Scheduler scheduler, Setup setup) {
+    Settling(Simulation simulation, Scheduler scheduler, SimSettings setup) {
         this.simulation = simulation;
         this.scheduler = scheduler;
         this.setup = setup;
-        this.audit = new Audit(simulation, setup);
+        this.audit = new ConvergenceAudit(simulation, setup);
     }
 
     /**
      * Record that a child was moved manually, which pins it to its member until the
      * membership changes.
      */
-    void guest() {
+    void onManualMove() {
         this.moved = true;
     }
 
@@ -65,7 +65,7 @@ final class Settling {
      * would.
      */
     private void restartParked() {
-        this.setup.mendStarts();
+        this.setup.stopFailingStarts();
         this.simulation.run(QUIET);
         this.simulation.alive()
             .forEach((node) -> node.view()
@@ -83,18 +83,18 @@ final class Settling {
      * cluster size.
      */
     private void regainQuorum() {
-        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() < this.setup.leastMembers()) {
+        while (this.simulation.alive().stream().filter(SimNode::isStaying).count() < this.setup.minMembers()) {
             this.simulation.join();
         }
         this.simulation.run(Duration.ofSeconds(15));
-        for (int i = 0; i < MOST_ROUNDS && !isHeldByAll(); i++) {
+        for (int i = 0; i < QUORUM_TIMEOUT_SECONDS && !isHeldByAll(); i++) {
             this.simulation.run(Duration.ofSeconds(1));
         }
         if (!isHeldByAll()
-                && (this.setup.isArbitrated() || this.simulation.electorates().canGoOn(this.simulation.alive())
-                        || this.simulation.electorates().canBeginAnew(this.simulation.alive()))) {
+                && (this.setup.isArbitrated() || this.simulation.voterSets().canContinue(this.simulation.alive())
+                        || this.simulation.voterSets().canReset(this.simulation.alive()))) {
             throw new AssertionError("no quorum on " + withoutQuorum() + " although a majority of the voters is alive: "
-                    + this.simulation.electorates());
+                    + this.simulation.voterSets());
         }
         if (!isHeldByAll() || this.scheduler.chance(0.2)) {
             resize();
@@ -139,7 +139,7 @@ final class Settling {
     void settle(boolean resized, Runnable whenWhole) {
         this.simulation.network().lossy(false);
         this.simulation.arbiter().calm();
-        Moods moods = this.setup.moods();
+        StrategyFaults moods = this.setup.strategyFaults();
         if (moods != null) {
             // Keep the strategy faults active while deferred moves are retried.
             this.simulation.run(Duration.ofSeconds(25));
@@ -158,20 +158,20 @@ final class Settling {
             this.simulation.run(QUIET);
             this.simulation.join();
         }
-        awaitOrder();
+        awaitConvergence();
         this.simulation.network().calm();
         this.simulation.run(CALM);
         this.audit.compareAll();
     }
 
-    private void awaitOrder() {
+    private void awaitConvergence() {
         Instant begin = this.scheduler.now();
         do {
             releaseQuarantined();
-            this.simulation.run(LOOK);
+            this.simulation.run(CHECK_INTERVAL);
         }
-        while (this.scheduler.now().isBefore(begin.plus(LEAST_QUIET))
-                || this.scheduler.now().isBefore(begin.plus(QUIET)) && !isInOrder());
+        while (this.scheduler.now().isBefore(begin.plus(MIN_QUIET))
+                || this.scheduler.now().isBefore(begin.plus(QUIET)) && !hasConverged());
     }
 
     /**
@@ -192,7 +192,7 @@ final class Settling {
         return found;
     }
 
-    private boolean isInOrder() {
+    private boolean hasConverged() {
         try {
             this.audit.compareAll();
             return true;
@@ -206,7 +206,7 @@ final class Settling {
      * Run without faults, then audit the cluster. The members must regain their quorum
      * without a cluster size reset.
      */
-    void settleAlone() {
+    void settleWithoutReset() {
         this.simulation.arbiter().calm();
         this.simulation.run(QUIET);
         if (releaseQuarantined()) {
@@ -218,7 +218,7 @@ final class Settling {
             this.simulation.run(CALM);
         }
         if (!isHeldByAll()) {
-            throw new AssertionError("quorum was never regained on " + withoutQuorum() + this.simulation.electorates());
+            throw new AssertionError("quorum was never regained on " + withoutQuorum() + this.simulation.voterSets());
         }
         this.simulation.network().calm();
         this.simulation.run(CALM);

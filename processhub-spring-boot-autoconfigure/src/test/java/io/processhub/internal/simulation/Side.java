@@ -65,11 +65,11 @@ final class Side {
     void announce() {
         this.map.nodes(List.copyOf(this.nodes));
         for (SimNode node : alive()) {
-            this.scheduler.after(this.scheduler.millis(0, 100), () -> tell(node));
+            this.scheduler.after(this.scheduler.millis(0, 100), () -> notifyNode(node));
         }
     }
 
-    void tell(SimNode node) {
+    void notifyNode(SimNode node) {
         if (node.side() == this) {
             node.signal(new CoordinatorInput.Repartitioning(true));
             if (this.scheduler.chance(0.9)) {

@@ -20,7 +20,7 @@ final class Sides {
 
     private boolean healing;
 
-    private Instant apartUntil = Instant.MIN;
+    private Instant conflictsUntil = Instant.MIN;
 
     Sides(Simulation simulation, Scheduler scheduler, SimMap map) {
         this.simulation = simulation;
@@ -37,8 +37,8 @@ final class Sides {
     }
 
     /** Return the time until which conflicts from a partition may remain unresolved. */
-    Instant apartUntil() {
-        return this.apartUntil;
+    Instant conflictsUntil() {
+        return this.conflictsUntil;
     }
 
     @Nullable SimNode node(String address) {
@@ -54,10 +54,10 @@ final class Sides {
 
     /** Return whether the map of every side records the child as stopped. */
     boolean isStopped(ChildKey key) {
-        return this.all.stream().allMatch((side) -> Excuses.isRemoved(side.map().row(key)));
+        return this.all.stream().allMatch((side) -> Exemptions.isRemoved(side.map().row(key)));
     }
 
-    void missSoon(SimNode node, int least, int most) {
+    void detectLossAfter(SimNode node, int least, int most) {
         this.scheduler.after(this.scheduler.millis(least, most),
                 () -> this.all.stream()
                     .filter((side) -> !node.isAlive() || node.side() != side)
@@ -109,13 +109,13 @@ final class Sides {
         Side second = new Side(this.scheduler, first.map().copy());
         second.nodes().addAll(first.nodes());
         second.states().fill(first.states());
-        this.simulation.memory().forget();
+        this.simulation.stateCheck().clear();
         this.all.add(second);
         away.forEach((node) -> node.joins(second, node.address()));
         this.all.forEach((side) -> side.map().cut());
         this.simulation.client().split(true);
-        this.apartUntil = Instant.MAX;
-        alive.forEach((node) -> missSoon(node, least, most));
+        this.conflictsUntil = Instant.MAX;
+        alive.forEach((node) -> detectLossAfter(node, least, most));
     }
 
     /**
@@ -151,7 +151,7 @@ final class Sides {
         this.simulation.note("merge " + small.alive().stream().map(SimNode::name).toList());
         large.map().merge(small.map());
         large.states().fill(small.states());
-        this.simulation.memory().forget();
+        this.simulation.stateCheck().clear();
         for (SimNode node : small.alive()) {
             node.joins(large, node.address() + "'");
             large.nodes().add(node);
@@ -159,7 +159,7 @@ final class Sides {
         this.all.remove(small);
         large.announce();
         this.simulation.client().split(false);
-        this.apartUntil = this.scheduler.now().plusSeconds(20);
+        this.conflictsUntil = this.scheduler.now().plusSeconds(20);
     }
 
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimArbiter {
 
-    private static final Duration TIME_LIMIT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
 
@@ -41,7 +41,7 @@ final class SimArbiter {
 
     private Duration timeout = Duration.ZERO;
 
-    private long rulings;
+    private long replacements;
 
     private long requests;
 
@@ -55,8 +55,8 @@ final class SimArbiter {
     }
 
     /** Return how often the voter set has been replaced. */
-    long rulings() {
-        return this.rulings;
+    long replacements() {
+        return this.replacements;
     }
 
     /** Return the number of requests that members have sent. */
@@ -78,12 +78,12 @@ final class SimArbiter {
         return this.clock.now().plus(this.offset);
     }
 
-    void ask(SimNode node, Effect.AskArbiter question) {
+    void query(SimNode node, Effect.CallArbiter question) {
         this.requests++;
         int slowest = (this.slow && !this.calm) ? 1200 : 20;
         Duration there = this.scheduler.millis(0, slowest);
         Duration back = this.scheduler.millis(0, slowest);
-        Instant limit = this.scheduler.now().plus(TIME_LIMIT);
+        Instant limit = this.scheduler.now().plus(TIMEOUT);
         boolean[] answered = { false };
         this.scheduler.after(there, () -> {
             if (!isAway(node)) {
@@ -91,19 +91,19 @@ final class SimArbiter {
                 this.scheduler.after(back, () -> {
                     if (!isAway(node) && this.scheduler.now().isBefore(limit)) {
                         answered[0] = true;
-                        node.signal(new CoordinatorInput.Ruled(ruling, null));
+                        node.signal(new CoordinatorInput.ArbiterResponse(ruling, null));
                     }
                 });
             }
         });
         this.scheduler.at(limit, () -> {
             if (!answered[0]) {
-                node.signal(new CoordinatorInput.Ruled(null, "no answer within 1 s"));
+                node.signal(new CoordinatorInput.ArbiterResponse(null, "no answer within 1 s"));
             }
         });
     }
 
-    private @Nullable ArbiterRecord decide(Effect.AskArbiter question) {
+    private @Nullable ArbiterRecord decide(Effect.CallArbiter question) {
         VoterSet present = this.last;
         long number = (present == null) ? 0 : present.term().ballot();
         VoterSet next = question.next();
@@ -114,7 +114,7 @@ final class SimArbiter {
             this.seen = false;
             this.timeout = question.timeout();
             this.confirmedAt = now();
-            this.rulings++;
+            this.replacements++;
         }
         else if (current && next == null) {
             this.seen = true;
@@ -144,7 +144,7 @@ final class SimArbiter {
     }
 
     /** Make the database unreachable for all members. */
-    void away(Duration duration) {
+    void outage(Duration duration) {
         this.awayUntil = this.scheduler.now().plus(duration);
     }
 

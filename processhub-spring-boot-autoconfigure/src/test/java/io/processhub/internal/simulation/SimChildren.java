@@ -146,7 +146,7 @@ final class SimChildren {
         else if (isCurrent(child)) {
             child.up(open(child));
             if (hasState(child)) {
-                this.simulation.memory().continued(child, this.node);
+                this.simulation.stateCheck().continued(child, this.node);
             }
             this.node.signal(new CoordinatorInput.ChildUp(child.key(), child.startEpoch(), child.incarnation()));
             work(child);
@@ -183,7 +183,7 @@ final class SimChildren {
     /** Occasionally save a checkpoint, after a delay. */
     private void checkpoint(SimChild child) {
         if (child.isUp() && hasState(child) && this.scheduler.chance(0.3)) {
-            this.scheduler.after(this.scheduler.millis(0, 50), () -> keep(child));
+            this.scheduler.after(this.scheduler.millis(0, 50), () -> saveCheckpoint(child));
         }
     }
 
@@ -191,10 +191,10 @@ final class SimChildren {
      * Save a checkpoint. The store acknowledges it only if no later claim has opened the
      * state.
      */
-    private void keep(SimChild child) {
+    private void saveCheckpoint(SimChild child) {
         if (isCurrent(child) && !this.node.isPaused() && child.isUp() && hasState(child)
                 && save(child, child.count())) {
-            this.simulation.memory().acknowledged(child, this.node.side());
+            this.simulation.stateCheck().acknowledged(child, this.node.side());
         }
     }
 
@@ -218,7 +218,7 @@ final class SimChildren {
         if (isCurrent(child) && child.claim() == claim) {
             long newest = open(child);
             child.up((this.simulation.bug() == Bug.PROMOTED_FROM_MEMORY) ? child.count() : newest);
-            this.simulation.memory().promoted(child, this.node);
+            this.simulation.stateCheck().promoted(child, this.node);
         }
     }
 
@@ -255,7 +255,7 @@ final class SimChildren {
 
     /** Save a final checkpoint before the exit is reported. */
     private void end(SimChild child) {
-        keep(child);
+        saveCheckpoint(child);
         exit(child, new ExitReason.Stopped());
     }
 

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated application. It starts, updates and stops children, and records the
- * acknowledged results for the {@link Audit}.
+ * acknowledged results for the {@link ConvergenceAudit}.
  */
 final class SimClient {
 
     private final Map<Long, Set<ChildKey>> stopping = new HashMap<>();
 
-    private final Set<ChildKey> promised = new TreeSet<>();
+    private final Set<ChildKey> expectedRunning = new TreeSet<>();
 
     /** For each pending start request, the children that were stopped concurrently. */
     private final Map<Long, Set<ChildKey>> starting = new HashMap<>();
@@ -37,10 +37,10 @@ final class SimClient {
     /**
      * For each pending or timed-out start request, the children that it may still start.
      */
-    private final Map<Long, Set<ChildKey>> wanted = new HashMap<>();
+    private final Map<Long, Set<ChildKey>> pendingStarts = new HashMap<>();
 
     /** For each pending stop request, the children that have no concurrent start. */
-    private final Map<Long, Set<ChildKey>> unwanted = new HashMap<>();
+    private final Map<Long, Set<ChildKey>> uncontestedStops = new HashMap<>();
 
     /** Children whose stop was acknowledged and that have not been started since. */
     private final Set<ChildKey> stopped = new TreeSet<>();
@@ -66,7 +66,7 @@ final class SimClient {
 
     private long requests;
 
-    private int answers;
+    private int completedCalls;
 
     private List<ChildError> errors = List.of();
 
@@ -88,8 +88,8 @@ final class SimClient {
         this.stopping.values().forEach(overlapped::addAll);
         this.starting.put(++this.requests, overlapped);
         Set<ChildKey> keys = specs.stream().map(ChildSpec::key).collect(Collectors.toSet());
-        this.wanted.put(this.requests, keys);
-        this.unwanted.values().forEach((unwanted) -> unwanted.removeAll(keys));
+        this.pendingStarts.put(this.requests, keys);
+        this.uncontestedStops.values().forEach((unwanted) -> unwanted.removeAll(keys));
         this.stopped.removeAll(keys);
         node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10),
                 this.awaiting, false));
@@ -100,7 +100,7 @@ final class SimClient {
      */
     void startUnlessStopped(SimNode node, List<ChildSpec> specs) {
         this.starting.put(++this.requests, specs.stream().map(ChildSpec::key).collect(Collectors.toSet()));
-        this.wanted.put(this.requests, new HashSet<>());
+        this.pendingStarts.put(this.requests, new HashSet<>());
         node.signal(new CoordinatorInput.Start(this.requests, specs, List.of(), false, Duration.ofSeconds(10), false,
                 true));
     }
@@ -109,7 +109,7 @@ final class SimClient {
      * Start children that are known to be stopped, although the stop's response may still
      * be pending.
      */
-    void startAnew(SimNode node, List<ChildSpec> specs) {
+    void startAgain(SimNode node, List<ChildSpec> specs) {
         specs.forEach((spec) -> this.stopping.values().forEach((keys) -> keys.remove(spec.key())));
         start(node, specs);
     }
@@ -119,15 +119,15 @@ final class SimClient {
      * succeeds.
      */
     void stop(SimNode node, List<ChildKey> keys) {
-        this.promised.removeAll(keys);
+        this.expectedRunning.removeAll(keys);
         // If the stop is lost in a partition, earlier updates may be lost too.
         keys.forEach(this.changes::remove);
         this.disputed.addAll(this.split ? keys : List.of());
         this.starting.values().forEach((overlapped) -> overlapped.addAll(keys));
         this.stopping.put(++this.requests, new HashSet<>(keys));
         Set<ChildKey> free = new HashSet<>(this.split && !this.quorate ? List.of() : keys);
-        this.wanted.values().forEach(free::removeAll);
-        this.unwanted.put(this.requests, free);
+        this.pendingStarts.values().forEach(free::removeAll);
+        this.uncontestedStops.put(this.requests, free);
         node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10)));
     }
 
@@ -148,10 +148,10 @@ final class SimClient {
     }
 
     void changed(long request, UpdateResult result, RegistryView view) {
-        this.answers++;
+        this.completedCalls++;
         this.changing.remove(request);
         result.updated().forEach((key) -> {
-            ChildRecord row = view.row(key);
+            ChildRecord row = view.get(key);
             // With skewed clocks, the order of updates is defined only within one side.
             boolean doubtful = this.split && this.quorate || this.disputed.contains(key)
                     || this.stopping.values().stream().anyMatch((keys) -> keys.contains(key));
@@ -181,10 +181,10 @@ final class SimClient {
     }
 
     void started(long request, StartResult result) {
-        this.answers++;
+        this.completedCalls++;
         this.errors = result.errors();
         // A start that timed out may still take effect.
-        this.wanted.getOrDefault(request, Set.of())
+        this.pendingStarts.getOrDefault(request, Set.of())
             .removeIf((key) -> result.errors()
                 .stream()
                 .noneMatch((error) -> error instanceof ChildError.TimedOut && error.key().equals(key)));
@@ -202,18 +202,18 @@ final class SimClient {
             .keySet()
             .stream()
             .filter((key) -> !overlapped.contains(key) && !this.disputed.contains(key))
-            .forEach(this.promised::add);
+            .forEach(this.expectedRunning::add);
     }
 
     private void dispute(ChildKey key) {
-        this.promised.remove(key);
+        this.expectedRunning.remove(key);
         this.disputed.add(key);
     }
 
     void stopped(long request, StopResult result) {
-        this.answers++;
+        this.completedCalls++;
         this.lastStop = result;
-        Set<ChildKey> free = this.unwanted.remove(request);
+        Set<ChildKey> free = this.uncontestedStops.remove(request);
         if (result.errors().isEmpty()) {
             this.stopping.remove(request);
             this.stopped.addAll((free != null) ? free : Set.of());
@@ -230,20 +230,20 @@ final class SimClient {
             this.disputed.clear();
         }
         else if (!this.quorate) {
-            this.unwanted.values().forEach(Set::clear);
+            this.uncontestedStops.values().forEach(Set::clear);
         }
     }
 
     /** Stop expecting this child to run, because no surviving member has its record. */
-    void excuse(ChildKey key) {
-        this.promised.remove(key);
+    void exempt(ChildKey key) {
+        this.expectedRunning.remove(key);
     }
 
     /**
      * Stop expecting this child to stay stopped, because no surviving member has its
      * tombstone.
      */
-    void excuseStopped(ChildKey key) {
+    void exemptStopped(ChildKey key) {
         this.stopped.remove(key);
     }
 
@@ -253,8 +253,8 @@ final class SimClient {
     }
 
     /** Return the children that must run once the cluster has settled. */
-    Set<ChildKey> promised() {
-        return this.promised;
+    Set<ChildKey> expectedRunning() {
+        return this.expectedRunning;
     }
 
     /** Return the errors of the last completed start. */
@@ -267,8 +267,8 @@ final class SimClient {
         return this.lastStop;
     }
 
-    int answers() {
-        return this.answers;
+    int completedCalls() {
+        return this.completedCalls;
     }
 
 }

@@ -6,7 +6,7 @@ import java.time.Instant;
 /** The clock of one node, with an optional offset and drift. */
 final class SimClock {
 
-    private static final double MOST_DRIFT = 0.01;
+    private static final double MAX_DRIFT = 0.01;
 
     private final Scheduler scheduler;
 
@@ -34,7 +34,7 @@ final class SimClock {
     static SimClock skewed(Scheduler scheduler, Duration most) {
         int millis = (int) most.toMillis();
         return new SimClock(scheduler, scheduler.millis(-millis, millis),
-                1 + MOST_DRIFT * (2 * scheduler.random().nextDouble() - 1));
+                1 + MAX_DRIFT * (2 * scheduler.random().nextDouble() - 1));
     }
 
     Instant now() {

@@ -32,18 +32,18 @@ final class SimHandover {
         }
         this.simulation.trace(child.key(), this.node.name(), "freezes " + child);
         if (!freeze.forced() && this.simulation.setup().isChildDifficult(this.simulation.setup().chanceOfDeferral())) {
-            refuse(child, true);
+            reject(child, true);
             return;
         }
         child.freeze();
         this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
     }
 
-    private void refuse(SimChild child, boolean deferred) {
+    private void reject(SimChild child, boolean deferred) {
         this.scheduler.after(this.scheduler.millis(0, 50), () -> {
             if (this.children.isCurrent(child) && child.isFreezing() != deferred) {
                 child.thaw();
-                this.node.signal(new CoordinatorInput.MoveRefused(child.key(), child.startEpoch(), child.incarnation(),
+                this.node.signal(new CoordinatorInput.MoveRejected(child.key(), child.startEpoch(), child.incarnation(),
                         deferred, "not now"));
             }
         });
@@ -57,13 +57,13 @@ final class SimHandover {
             this.scheduler.after(this.scheduler.millis(50, 100), () -> export(child));
         }
         else if (this.simulation.setup().isChildDifficult(0.1)) {
-            refuse(child, false);
+            reject(child, false);
         }
         else if (!child.isUp()) {
             this.children.exit(child, new ExitReason.Stopped());
         }
         else if (this.simulation.bug() == Bug.EXIT_BEFORE_SAVED) {
-            this.simulation.memory().handedOver(child, this.node.side());
+            this.simulation.stateCheck().handedOver(child, this.node.side());
             this.scheduler.after(this.scheduler.millis(0, 300), () -> this.children.save(child, child.count()));
             this.children.exit(child, new ExitReason.Stopped());
         }
@@ -82,7 +82,7 @@ final class SimHandover {
             child.work();
         }
         if (saved) {
-            this.simulation.memory().handedOver(child, this.node.side());
+            this.simulation.stateCheck().handedOver(child, this.node.side());
         }
         child.freeze();
         this.children.exit(child, new ExitReason.Stopped());

@@ -113,7 +113,7 @@ final class SimMap {
         else {
             partition.rows.put(command.key(), next);
             if (next.isRemoved()) {
-                this.simulation.memory().stopped(next.key());
+                this.simulation.stateCheck().stopped(next.key());
             }
             checkGrants(command instanceof RegistryCommand.Restore, current, next);
         }
@@ -122,13 +122,16 @@ final class SimMap {
 
     private RegistryCommand tamper(RegistryCommand command, @Nullable ChildRecord current) {
         if (this.bug == Bug.NO_COMPARE_AND_SET && command instanceof RegistryCommand.Take take && current != null) {
-            return new RegistryCommand.Take(take.key(), current.epoch(), take.gone(), take.member(), take.role(), 9, 0);
+            return new RegistryCommand.Take(take.key(), current.epoch(), take.downHolders(), take.member(), take.role(),
+                    9, 0);
         }
-        if (this.bug == Bug.PROMOTED_UNSEEN && command instanceof RegistryCommand.Promote promote && current != null) {
-            return new RegistryCommand.Promote(promote.key(), current.epoch(), promote.gone(), promote.member(), 0);
+        if (this.bug == Bug.PROMOTED_WITHOUT_EPOCH_CHECK && command instanceof RegistryCommand.Promote promote
+                && current != null) {
+            return new RegistryCommand.Promote(promote.key(), current.epoch(), promote.downHolders(), promote.member(),
+                    0);
         }
         if (this.bug == Bug.EPOCH_REUSED && command instanceof RegistryCommand.Restore restore) {
-            ChildRecord row = restore.row();
+            ChildRecord row = restore.childRecord();
             long epoch = row.claims().stream().mapToLong(Claim::epoch).min().orElse(row.epoch());
             return (current != null) ? new RegistryCommand.Purge(row.key(), -1, -1) : new RegistryCommand.Restore(
                     new ChildRecord(row.spec(), epoch - 1, row.version(), row.claims(), row.startId(), row.removedAt()),
@@ -164,7 +167,7 @@ final class SimMap {
                 .stream()
                 .anyMatch((c) -> c.epoch() == claim.epoch() && c.member().equals(claim.member()));
             long last = this.granted.getOrDefault(after.key(), 0L);
-            boolean anew = before == null && this.simulation.excuses().isExcused(after.key());
+            boolean anew = before == null && this.simulation.exemptions().isExempt(after.key());
             // A member with a quorum's grant may reclaim an unused epoch that it held in
             // a lost record.
             boolean again = this.simulation.setup().isQuorate() && claim.epoch() == last
@@ -181,11 +184,12 @@ final class SimMap {
     }
 
     private void checkCount(ChildRecord after) {
-        if (after.claims().size() > this.simulation.mostClaims()) {
+        if (after.claims().size() > this.simulation.maxClaims()) {
             throw new AssertionError("too many claims for one child: " + after);
         }
         long active = after.claims().stream().filter((claim) -> claim.role() == Role.ACTIVE).count();
-        if (active > 1 && this.simulation.setup().hasOneActive() && !this.simulation.excuses().isExcusedAsApart()) {
+        if (active > 1 && this.simulation.setup().hasOneActive()
+                && !this.simulation.exemptions().isExemptDueToPartition()) {
             throw new AssertionError("two active replicas of one child: " + after);
         }
     }
@@ -225,7 +229,7 @@ final class SimMap {
 
     private static void compare(ChildRecord row, RegistryView view, Instant expiredBefore, List<ChildRecord> newer,
             List<ChildKey> behind, List<ChildRecord> expired) {
-        ChildRecord known = view.row(row.key());
+        ChildRecord known = view.get(row.key());
         boolean old = row.isSettled() && row.removedAt() < expiredBefore.toEpochMilli();
         if (old && (known == null || !row.isNewerThan(known))) {
             expired.add(row);

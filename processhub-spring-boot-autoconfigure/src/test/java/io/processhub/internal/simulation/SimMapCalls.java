@@ -40,7 +40,7 @@ final class SimMapCalls {
         int count = call.commands().size();
         List<@Nullable ChildRecord> rows = new ArrayList<>();
         int[] open = { count };
-        boolean lost = this.simulation.network().losesAnswer();
+        boolean lost = this.simulation.network().losesResponse();
         for (int i = 0; i < count; i++) {
             int index = i;
             rows.add(null);
@@ -55,7 +55,7 @@ final class SimMapCalls {
                     rows.set(index, row);
                     if (--open[0] == 0 && !lost) {
                         this.scheduler.after(this.scheduler.millis(0, 10).plus(this.simulation.setup().mapDelay()),
-                                () -> this.node.signal(new CoordinatorInput.MapAnswered(call.call(), rows)));
+                                () -> this.node.signal(new CoordinatorInput.MapResponse(call.call(), rows)));
                     }
                 });
             });

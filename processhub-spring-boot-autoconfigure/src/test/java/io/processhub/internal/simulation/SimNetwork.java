@@ -31,9 +31,9 @@ final class SimNetwork {
     /** The directed links that are down, with the time at which each recovers. */
     private final Map<String, Instant> cuts = new HashMap<>();
 
-    private Weather weather = Weather.FAIR;
+    private DelayRule delayRule = DelayRule.NONE;
 
-    private double lostAnswers;
+    private double lostResponses;
 
     private double lostCalls;
 
@@ -58,8 +58,8 @@ final class SimNetwork {
     }
 
     /** Set the fraction of registry map responses that are lost. */
-    void loseAnswers(double share) {
-        this.lostAnswers = share;
+    void loseResponses(double share) {
+        this.lostResponses = share;
     }
 
     /** Set the fraction of registry map calls that time out without effect. */
@@ -72,14 +72,14 @@ final class SimNetwork {
     }
 
     /** Decide whether the next registry map response is lost. */
-    boolean losesAnswer() {
-        double share = this.lossy ? Math.max(0.05, this.lostAnswers) : this.lostAnswers;
+    boolean losesResponse() {
+        double share = this.lossy ? Math.max(0.05, this.lostResponses) : this.lostResponses;
         return share > 0 && this.scheduler.chance(share);
     }
 
     /** Set a rule that delays or drops messages in addition to the random faults. */
-    void weather(Weather weather) {
-        this.weather = weather;
+    void delayRule(DelayRule weather) {
+        this.delayRule = weather;
     }
 
     /** Deliver every message from now on, although some may be late. */
@@ -107,12 +107,12 @@ final class SimNetwork {
      * unaffected.
      */
     void cut(SimNode from, SimNode to, Duration duration) {
-        String way = way(from, to);
+        String way = link(from, to);
         this.cuts.put(way, this.scheduler.now().plus(duration));
     }
 
     /** Cut the links between a node and all other nodes except the oldest. */
-    void seclude(SimNode node, List<SimNode> nodes, Duration duration) {
+    void isolate(SimNode node, List<SimNode> nodes, Duration duration) {
         nodes.stream().skip(1).filter((other) -> other != node).forEach((other) -> {
             cut(node, other, duration);
             cut(other, node, duration);
@@ -120,7 +120,7 @@ final class SimNetwork {
     }
 
     private boolean isCut(SimNode from, SimNode to) {
-        return !this.reliable && this.scheduler.now().isBefore(this.cuts.getOrDefault(way(from, to), Instant.MIN));
+        return !this.reliable && this.scheduler.now().isBefore(this.cuts.getOrDefault(link(from, to), Instant.MIN));
     }
 
     /**
@@ -131,7 +131,7 @@ final class SimNetwork {
         return false;
     }
 
-    private static String way(SimNode from, SimNode to) {
+    private static String link(SimNode from, SimNode to) {
         return from.name() + ">" + to.name();
     }
 
@@ -146,7 +146,7 @@ final class SimNetwork {
         }
         for (int i = 0; i < copies; i++) {
             int slowest = (!this.calm && this.scheduler.chance(0.02)) ? 3000 : 20;
-            Duration delay = this.scheduler.millis(0, slowest).plus(this.weather.delay(from, to, message));
+            Duration delay = this.scheduler.millis(0, slowest).plus(this.delayRule.delay(from, to, message));
             this.scheduler.after(delay, () -> deliver(from, to, message));
         }
     }
@@ -160,9 +160,9 @@ final class SimNetwork {
             from.signal(new CoordinatorInput.Absent(to));
         }
         else {
-            node.heard(from, message);
+            node.onReceived(from, message);
             boolean unchecked = node == from && isUnchecked();
-            node.signal(new CoordinatorInput.Received(unchecked ? SelfConfidence.of(message) : message));
+            node.signal(new CoordinatorInput.Received(unchecked ? UncheckedOwnVote.of(message) : message));
         }
     }
 

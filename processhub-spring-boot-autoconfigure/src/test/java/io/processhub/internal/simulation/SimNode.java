@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 import io.processhub.ChildKey;
-import io.processhub.Footprint;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
@@ -26,6 +25,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.support.Footprint;
 
 /**
  * A simulated member: a real coordinator and registry view, with a simulated runtime that
@@ -76,7 +76,7 @@ final class SimNode {
 
     private Instant leaseEnd = Instant.MIN;
 
-    private final List<String> movesAnswered = new ArrayList<>();
+    private final List<String> moveResults = new ArrayList<>();
 
     private LongSummaryStatistics steps = new LongSummaryStatistics();
 
@@ -138,7 +138,9 @@ final class SimNode {
         return this.withoutHub;
     }
 
-    /** Return and reset the statistics of the coordinator's {@link Work} per input. */
+    /**
+     * Return and reset the statistics of the coordinator's {@link WorkCounter} per input.
+     */
     LongSummaryStatistics takeSteps() {
         LongSummaryStatistics taken = this.steps;
         this.steps = new LongSummaryStatistics();
@@ -146,7 +148,7 @@ final class SimNode {
     }
 
     /** Return the number of entries that the coordinator retains, by field. */
-    Map<String, Integer> remembered() {
+    Map<String, Integer> footprint() {
         return Footprint.of(this.coordinator);
     }
 
@@ -184,8 +186,8 @@ final class SimNode {
      * Return the failure message of each completed move request, or {@code "null"} for a
      * success.
      */
-    List<String> movesAnswered() {
-        return this.movesAnswered;
+    List<String> moveResults() {
+        return this.moveResults;
     }
 
     Set<ChildKey> grants() {
@@ -200,8 +202,8 @@ final class SimNode {
         return this.coordinator.quorum();
     }
 
-    void heard(SimNode from, Message message) {
-        this.simulation.electorates().heard(this, message);
+    void onReceived(SimNode from, Message message) {
+        this.simulation.voterSets().onReceived(this, message);
         this.simulation.traceMessage(from.name() + " to " + this.name, message);
     }
 
@@ -213,9 +215,9 @@ final class SimNode {
             this.held.add(signal);
             return;
         }
-        long before = Work.done();
+        long before = WorkCounter.done();
         List<Effect> effects = this.coordinator.on(signal, this.clock.now());
-        this.steps.accept(Work.done() - before);
+        this.steps.accept(WorkCounter.done() - before);
         perform(effects);
     }
 
@@ -299,7 +301,7 @@ final class SimNode {
         switch (effect) {
             case Effect.CallMap call -> this.mapCalls.call(call);
             case Effect.ScanMap scan -> this.mapCalls.scan(scan);
-            case Effect.AskArbiter question -> this.simulation.arbiter().ask(this, question);
+            case Effect.CallArbiter question -> this.simulation.arbiter().query(this, question);
             case Effect.Send send -> send(send);
             case Effect.PrepareChild prepare -> this.children.prepare(prepare);
             case Effect.DiscardPrepared _ -> {
@@ -317,21 +319,22 @@ final class SimNode {
             case Effect.CompleteStop stop -> this.simulation.client().stopped(stop.request(), stop.result());
             case Effect.CompleteUpdate update ->
                 this.simulation.client().changed(update.request(), update.result(), this.view);
-            case Effect.CompleteMove move -> this.movesAnswered.add(String.valueOf(move.failure()));
-            case Effect.Note _ -> {
+            case Effect.CompleteMove move -> this.moveResults.add(String.valueOf(move.failure()));
+            case Effect.LogInfo _ -> {
             }
-            case Effect.Warning warning -> this.simulation.note(this.name + ": " + warning.what());
+            case Effect.LogWarning warning -> this.simulation.note(this.name + ": " + warning.what());
             case Effect.RemoveNode remove -> this.simulation.sides().remove(remove.node());
-            case Effect.Report report -> this.simulation.reported(report);
-            case Effect.Tell told -> tell(told.event());
-            case Effect.GoOn _ -> this.scheduler.after(Duration.ofMillis(1), () -> signal(new CoordinatorInput.Tick()));
+            case Effect.LogFailure report -> this.simulation.reported(report);
+            case Effect.PublishEvent told -> traceEvent(told.event());
+            case Effect.ContinueWork _ ->
+                this.scheduler.after(Duration.ofMillis(1), () -> signal(new CoordinatorInput.Tick()));
             case Effect.Drained _ -> this.scheduler.after(this.scheduler.millis(1, 300), () -> leave());
         }
     }
 
     private void send(Effect.Send send) {
         if (send.message() instanceof Message.MoveChild) {
-            this.simulation.settling().guest();
+            this.simulation.settling().onManualMove();
         }
         else if (send.message() instanceof VotingMessage.GrantRequest request && !request.holder().equals(id())) {
             request.grants().keySet().forEach(this.children::retire);
@@ -352,7 +355,7 @@ final class SimNode {
         this.simulation.network().send(this, send.node(), send.message());
     }
 
-    private void tell(ProcessHubEvent event) {
+    private void traceEvent(ProcessHubEvent event) {
         if (event instanceof ProcessHubEvent.QuorumLost || event instanceof ProcessHubEvent.QuorumRegained) {
             this.simulation.note(this.name + ": " + event);
         }
@@ -360,7 +363,7 @@ final class SimNode {
 
     private void leave() {
         if (this.alive) {
-            this.coordinator.farewell().forEach(this::perform);
+            this.coordinator.finalEffects().forEach(this::perform);
             this.simulation.left(this);
         }
     }

@@ -3,10 +3,10 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.List;
 
-import io.processhub.Seeds;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.RegistryMapContract;
 import io.processhub.partition.Divergence;
+import io.processhub.support.Seeds;
 import org.jspecify.annotations.NullUnmarked;
 
 /** Verifies that the simulated map meets the same contract as the Hazelcast map. */

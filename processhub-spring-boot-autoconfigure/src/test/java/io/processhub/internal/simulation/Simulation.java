@@ -46,17 +46,17 @@ final class Simulation {
 
     private long moves;
 
-    private final SimMemory memory = new SimMemory();
+    private final StateContinuityCheck stateCheck = new StateContinuityCheck();
 
     private final SimArbiter arbiter;
 
-    private final HeardElectorates electorates = new HeardElectorates();
+    private final VoterSetTracker voterSets = new VoterSetTracker();
 
-    private final Setup setup;
+    private final SimSettings setup;
 
     private final Sides sides;
 
-    private final Excuses excuses;
+    private final Exemptions exemptions;
 
     private final Invariants invariants;
 
@@ -65,18 +65,19 @@ final class Simulation {
     Simulation(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
         this.scheduler = new Scheduler(seed);
         this.bug = bug;
-        this.setup = new Setup(this.scheduler, bug, tolerance);
+        this.setup = new SimSettings(this.scheduler, bug, tolerance);
         this.client = new SimClient(this.setup.isQuorate());
         this.arbiter = new SimArbiter(this.scheduler,
                 this.setup.isArbitrated() ? this.setup.newClock() : SimClock.exact(this.scheduler));
-        this.excuses = new Excuses(this, this.scheduler);
-        this.sides = new Sides(this, this.scheduler, new SimMap(this, this.scheduler, bug, this.excuses::lostRow));
+        this.exemptions = new Exemptions(this, this.scheduler);
+        this.sides = new Sides(this, this.scheduler,
+                new SimMap(this, this.scheduler, bug, this.exemptions::onRecordLost));
         this.network = new SimNetwork(this.scheduler, this.sides::node, bug);
         this.invariants = new Invariants(this, this.scheduler, this.setup);
         this.settling = new Settling(this, this.scheduler, this.setup);
     }
 
-    Setup setup() {
+    SimSettings setup() {
         return this.setup;
     }
 
@@ -84,8 +85,8 @@ final class Simulation {
         return this.sides;
     }
 
-    Excuses excuses() {
-        return this.excuses;
+    Exemptions exemptions() {
+        return this.exemptions;
     }
 
     Invariants invariants() {
@@ -116,12 +117,12 @@ final class Simulation {
         return this.arbiter;
     }
 
-    SimMemory memory() {
-        return this.memory;
+    StateContinuityCheck stateCheck() {
+        return this.stateCheck;
     }
 
-    HeardElectorates electorates() {
-        return this.electorates;
+    VoterSetTracker voterSets() {
+        return this.voterSets;
     }
 
     List<String> trace() {
@@ -168,8 +169,8 @@ final class Simulation {
     }
 
     /** Fail the run if a member reports an exception that was not injected. */
-    void reported(Effect.Report report) {
-        if (!Moods.isToBlame(report.failure())) {
+    void reported(Effect.LogFailure report) {
+        if (!StrategyFaults.isInjected(report.failure())) {
             throw new AssertionError(report.what(), report.failure());
         }
     }
@@ -178,7 +179,7 @@ final class Simulation {
      * Give the initial members time to discover each other. Members that have never met
      * may each create their own voter set, which no quorum strategy can prevent.
      */
-    void meet() {
+    void awaitDiscovery() {
         if (this.setup.isQuorate()) {
             run(Duration.ofSeconds(5));
         }
@@ -206,7 +207,7 @@ final class Simulation {
     }
 
     private SimNode join(String name, String place, Side side) {
-        Moods moods = this.setup.moods();
+        StrategyFaults moods = this.setup.strategyFaults();
         SimNode node = (moods == null) ? new SimNode(this, side, name, place, this.setup.settings(name))
                 : moods.duringStart(() -> new SimNode(this, side, name, place, this.setup.settings(name)));
         note("join " + node.name());
@@ -214,7 +215,7 @@ final class Simulation {
         if (this.setup.awaitsApplications()) {
             node.cordon(true);
         }
-        side.tell(node);
+        side.notifyNode(node);
         side.announce();
         return node;
     }
@@ -222,15 +223,15 @@ final class Simulation {
     /** Kill a node. The cluster detects the crash after a delay. */
     void crash(SimNode node) {
         end(node);
-        this.sides.missSoon(node, 100, 600);
+        this.sides.detectLossAfter(node, 100, 600);
     }
 
     private void end(SimNode node) {
         note("crash " + node.name());
-        List<ChildKey> stopped = this.excuses.knownStopped();
+        List<ChildKey> stopped = this.exemptions.knownStopped();
         node.crash();
         node.side().map().crashed(node);
-        this.excuses.excuseUnknown(stopped);
+        this.exemptions.exemptUnknown(stopped);
     }
 
     /**
@@ -245,7 +246,7 @@ final class Simulation {
     /** Kill a node, and start a replacement at its address after a delay. */
     void restart(SimNode node) {
         crash(node);
-        this.scheduler.after(this.scheduler.millis(50, 3000), () -> succeed(node));
+        this.scheduler.after(this.scheduler.millis(50, 3000), () -> restartInPlace(node));
     }
 
     /** Kill a node. The cluster detects the crash immediately. */
@@ -255,21 +256,21 @@ final class Simulation {
     }
 
     /** Start a node at the address of a dead node, on the first side. */
-    SimNode succeed(SimNode dead) {
+    SimNode restartInPlace(SimNode dead) {
         return join(dead.place() + "#" + ++this.named, dead.place());
     }
 
     /** Start a node with the given node's name at a new address. */
-    SimNode comeBackElsewhere(SimNode before) {
+    SimNode restartAtNewAddress(SimNode before) {
         String place = "m" + ++this.named;
         this.names.put(place, this.names.computeIfAbsent(before.place(), (first) -> first));
         return join(place, place);
     }
 
     /** Start a node with the name of {@code before} at the address of {@code dead}. */
-    SimNode comeBackAt(SimNode before, SimNode dead) {
+    SimNode restartAt(SimNode before, SimNode dead) {
         this.names.put(dead.place(), this.names.computeIfAbsent(before.place(), (first) -> first));
-        return succeed(dead);
+        return restartInPlace(dead);
     }
 
     /** Return the labels of the member at the given address. */
@@ -278,7 +279,7 @@ final class Simulation {
     }
 
     /** Start a node at the address of a dead node, on the same side as {@code beside}. */
-    SimNode succeed(SimNode dead, SimNode beside) {
+    SimNode restartInPlace(SimNode dead, SimNode beside) {
         return join(dead.place() + "#" + ++this.named, dead.place(), beside.side());
     }
 
@@ -293,11 +294,11 @@ final class Simulation {
             node.dismissHub();
             return;
         }
-        List<ChildKey> stopped = this.excuses.knownStopped();
+        List<ChildKey> stopped = this.exemptions.knownStopped();
         node.side().map().evacuate(node, node.side().alive().stream().filter((other) -> other != node).toList());
         node.crash();
         this.sides.all().forEach((side) -> side.remove(node));
-        this.excuses.excuseUnknown(stopped);
+        this.exemptions.exemptUnknown(stopped);
     }
 
     /**
@@ -306,7 +307,7 @@ final class Simulation {
      */
     void move(SimNode node, ChildKey key, SimNode target) {
         note("move " + key + " to " + target.name() + ", asked for at " + node.name());
-        this.settling.guest();
+        this.settling.onManualMove();
         node.signal(new CoordinatorInput.Move(++this.moves, key, target.id()));
     }
 
@@ -318,7 +319,7 @@ final class Simulation {
      * Return the maximum number of claims per child, based on all members that have ever
      * joined.
      */
-    int mostClaims() {
+    int maxClaims() {
         return this.setup.redundancy().copies(this.named);
     }
 

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-import io.processhub.Seeds;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,7 +22,7 @@ class SimulationTest {
      * Seeds that detected each bug previously. The search starts there only to save time.
      */
     private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 69, Bug.NO_TOMBSTONES, 81,
-            Bug.STALE_EXIT, 65, Bug.PROMOTED_UNSEEN, 25, Bug.LATER_SPEC_LOST, 12);
+            Bug.STALE_EXIT, 65, Bug.PROMOTED_WITHOUT_EPOCH_CHECK, 25, Bug.LATER_SPEC_LOST, 12);
 
     @Test
     void everyChildRunsOnceAfterOverlappingFaults() {
@@ -59,24 +59,24 @@ class SimulationTest {
 
     @Test
     void memberIsRemovedAfterGoodbyeEvenIfItsNodeStays() {
-        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.parting(seed, new Divergence()))
-                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.parting(seed, new MajorityQuorum(1, true))))
+        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.withStoppingHubs(seed, new Divergence()))
+                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.withStoppingHubs(seed, new MajorityQuorum(1, true))))
             .as("completed client calls")
             .isPositive();
     }
 
     @Test
     void membersWithDifferentSettingsFollowTheOldest() {
-        assertThat(Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new Divergence()))
-                + Seeds.sum(SEEDS / 25, (seed) -> Chaos.differing(seed, null, new MajorityQuorum(1, true))))
+        assertThat(Seeds.sum(SEEDS / 25, (seed) -> Chaos.withDifferentSettings(seed, null, new Divergence()))
+                + Seeds.sum(SEEDS / 25, (seed) -> Chaos.withDifferentSettings(seed, null, new MajorityQuorum(1, true))))
             .as("completed client calls")
             .isPositive();
     }
 
     @Test
     void retriedStopDoesNotStopAChildThatWasStartedAgain() {
-        assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new Divergence()))
-                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.renewing(seed, new MajorityQuorum(1, true))))
+        assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.withRetriedStops(seed, new Divergence()))
+                + Seeds.sum(SEEDS / 10, (seed) -> Chaos.withRetriedStops(seed, new MajorityQuorum(1, true))))
             .as("completed client calls")
             .isPositive();
     }

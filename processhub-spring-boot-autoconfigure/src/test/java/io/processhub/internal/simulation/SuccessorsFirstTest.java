@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.Seeds;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
+import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,10 +30,10 @@ class SuccessorsFirstTest {
     @ParameterizedTest
     @MethodSource("threeOfFive")
     void remainingMembersKeepTheirQuorum(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, tolerance);
             replace(stage, List.of(stage.a(), stage.join(), stage.join()));
-            assertThat(stage.passUntil(12_000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
+            assertThat(stage.advanceUntil(12_000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
             assertThat(stage.simulation().alive()).hasSize(5).allMatch((node) -> node.quorum().visible() == 5);
         });
     }
@@ -41,8 +41,8 @@ class SuccessorsFirstTest {
     @ParameterizedTest
     @MethodSource("threeOfFive")
     void oneOfFiveMayCrashAsSoonAsThreeHaveLeft(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, tolerance);
             crashAfter(stage, List.of(stage.a(), stage.join(), stage.join()));
         });
     }
@@ -55,19 +55,19 @@ class SuccessorsFirstTest {
     @ParameterizedTest
     @MethodSource("twoOfThree")
     void oneOfThreeMayCrashAsSoonAsOneHasLeft(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, tolerance);
             crashAfter(stage, List.of(stage.a()));
         });
     }
 
     @Test
     void pausedSuccessorDoesNotBlockADrain() {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, new MajorityQuorum(3, true));
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(3, true));
             replace(stage, List.of(stage.a())).getFirst().pause(Duration.ofSeconds(20));
-            assertThat(stage.passUntil(6000, () -> !stage.a().isAlive())).as("left").isTrue();
-            assertThat(stage.passUntil(5000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
+            assertThat(stage.advanceUntil(6000, () -> !stage.a().isAlive())).as("left").isTrue();
+            assertThat(stage.advanceUntil(5000, () -> !stage.b().quorum().held())).as("quorum lost").isFalse();
         });
     }
 
@@ -75,12 +75,12 @@ class SuccessorsFirstTest {
     @ParameterizedTest
     @MethodSource("twoOfThree")
     void successorsMayCrashWhileBeingAddedAsVoters(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, tolerance);
             List<SimNode> broken = replace(stage, List.of(stage.a(), stage.b()));
             stage.await("first successor added", () -> stage.c().quorum().required() == 3);
             broken.forEach(stage.simulation()::kill);
-            stage.pass(20_000);
+            stage.advance(20_000);
             broken.forEach((dead) -> stage.join());
             assertThat(stage.simulation().alive()).hasSize(3).allMatch((node) -> node.quorum().held());
         });
@@ -89,8 +89,8 @@ class SuccessorsFirstTest {
     @ParameterizedTest
     @MethodSource("twoOfThree")
     void oneOfThreeMayLeaveAfterAnotherOneHasCrashed(PartitionToleranceStrategy tolerance) {
-        Seeds.play(SEEDS, (seed) -> {
-            Stage stage = new Stage(seed, tolerance);
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, tolerance);
             stage.simulation().kill(stage.c());
             stage.a().drain();
             stage.await("left", () -> !stage.a().isAlive());
@@ -100,28 +100,28 @@ class SuccessorsFirstTest {
 
     @Test
     void crashLoopingSuccessorDoesNotBlockADrain() {
-        Stage stage = new Stage(Seeds.one(), new MajorityQuorum(3, true));
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
         SimNode successor = replace(stage, List.of(stage.a())).getFirst();
         for (int i = 0; i < 12; i++) {
-            stage.pass(800);
+            stage.advance(800);
             stage.simulation().kill(successor);
-            successor = stage.simulation().succeed(successor);
+            successor = stage.simulation().restartInPlace(successor);
         }
         assertThat(stage.a().isAlive()).as("draining member is alive").isFalse();
     }
 
-    private static void crashAfter(Stage stage, List<SimNode> leaving) {
+    private static void crashAfter(ScenarioCluster stage, List<SimNode> leaving) {
         replace(stage, leaving);
         stage.await("left", () -> leaving.stream().noneMatch(SimNode::isAlive));
         stage.simulation().kill(stage.c());
-        stage.pass(15_000);
+        stage.advance(15_000);
         assertThat(stage.simulation().alive()).allMatch((node) -> node.quorum().held());
     }
 
     /**
      * Start a successor for each member, drain the members, and return the successors.
      */
-    private static List<SimNode> replace(Stage stage, List<SimNode> leaving) {
+    private static List<SimNode> replace(ScenarioCluster stage, List<SimNode> leaving) {
         List<SimNode> successors = leaving.stream().map((node) -> stage.simulation().join()).toList();
         stage.await("up", () -> stage.b().members().size() == stage.simulation().alive().size());
         leaving.forEach(SimNode::drain);

@@ -7,8 +7,9 @@
  * event for one child.
  * <p>
  * {@link Chaos} and {@link Churn} inject random faults into a {@link Simulation}, while
- * {@link Story} defines scripted scenarios. {@link Invariants} are checked after every
- * event, and an {@link Audit} checks the settled cluster at the end of a run.
+ * {@link ScriptedScenario} defines scripted scenarios. {@link Invariants} are checked
+ * after every event, and an {@link ConvergenceAudit} checks the settled cluster at the
+ * end of a run.
  * <p>
  * Injected bugs verify that these checks work: a {@link Bug} breaks the simulated
  * environment, and a {@link Mutant} breaks the lease and voting protocol. Some mutants

@@ -62,7 +62,7 @@ class DifferenceTest {
         Difference difference = difference(FULL);
         assertThat(difference.missing()).containsExactly(spec("new"));
         assertThat(difference.changed()).containsExactly(changed);
-        assertThat(difference.gone()).containsExactly(ChildKey.of("gone"));
+        assertThat(difference.removed()).containsExactly(ChildKey.of("gone"));
     }
 
     @Test
@@ -75,7 +75,7 @@ class DifferenceTest {
         names(spec("changed"));
         Difference difference = difference(FULL);
         assertThat(difference.changed()).isEmpty();
-        assertThat(difference.gone()).isEmpty();
+        assertThat(difference.removed()).isEmpty();
     }
 
     @Test

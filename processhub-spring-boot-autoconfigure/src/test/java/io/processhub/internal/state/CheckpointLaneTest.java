@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.runtime.MemoryStateStore;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.MemoryStateStore;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 
@@ -30,15 +30,15 @@ class CheckpointLaneTest {
     private final MemoryStateStore store = new MemoryStateStore();
 
     private final Checkpoints checkpoints = new Checkpoints(
-            new StateKeeping(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
+            new StateSettings(this.store, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
 
     private final AtomicBoolean allowed = new AtomicBoolean(true);
 
     private final AtomicInteger refusals = new AtomicInteger();
 
-    private CheckpointLane begin(StateClaim claim) {
+    private CheckpointWriter begin(StateClaim claim) {
         long version = this.store.open(claim).toCompletableFuture().join().version();
-        CheckpointLane lane = this.checkpoints.lane(claim);
+        CheckpointWriter lane = this.checkpoints.lane(claim);
         lane.begin(version, this.allowed::get, this::refused);
         return lane;
     }
@@ -60,7 +60,7 @@ class CheckpointLaneTest {
 
     @Test
     void onlyNewestCheckpointIsQueuedWhileWriteIsInFlight() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(0));
         await().until(() -> this.store.saves() == 1);
@@ -76,7 +76,7 @@ class CheckpointLaneTest {
 
     @Test
     void failedWriteIsRetried() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.fail(true);
         lane.put(state(1));
         await().until(() -> this.store.saves() >= 2);
@@ -88,12 +88,12 @@ class CheckpointLaneTest {
 
     @Test
     void unwrittenCheckpointPassesToNextIncarnationOfSameClaim() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
         assertThat(lane.flush(SHORT)).isFalse();
-        this.checkpoints.leave(lane);
-        CheckpointLane next = this.checkpoints.lane(CLAIM);
+        this.checkpoints.retain(lane);
+        CheckpointWriter next = this.checkpoints.lane(CLAIM);
         assertThat(next.begin(0, () -> true, this::refused)).isEqualTo(state(1));
         next.put(state(2));
         this.store.release();
@@ -103,18 +103,18 @@ class CheckpointLaneTest {
 
     @Test
     void newerClaimDoesNotInheritUnwrittenCheckpoint() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
         lane.flush(SHORT);
-        this.checkpoints.leave(lane);
+        this.checkpoints.retain(lane);
         StateClaim later = new StateClaim(CLAIM.key(), 7, 101);
         assertThat(this.checkpoints.lane(later).begin(0, () -> true, this::refused)).isNull();
     }
 
     @Test
     void inactiveChildWritesNothing() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
         lane.put(state(1));
         lane.flush(LONG);
@@ -123,7 +123,7 @@ class CheckpointLaneTest {
 
     @Test
     void newerClaimFencesOlderOneWhichIsNotifiedOnce() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         begin(new StateClaim(CLAIM.key(), 7, 101));
         lane.put(state(1));
         await().until(() -> this.refusals.get() == 1);
@@ -136,7 +136,7 @@ class CheckpointLaneTest {
 
     @Test
     void aVersionThatTheStoreIsAheadOfIsSkipped() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.save(CLAIM, 50, state(50)).toCompletableFuture().join();
         lane.put(state(1));
         assertThat(lane.flush(LONG)).isTrue();
@@ -146,7 +146,7 @@ class CheckpointLaneTest {
 
     @Test
     void putAndAwaitWaitsForWrite() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
         assertThat(stored()).isEqualTo("1");
         this.store.hold();
@@ -155,7 +155,7 @@ class CheckpointLaneTest {
 
     @Test
     void putAndAwaitRetriesFailedWrite() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.fail(true);
         AtomicBoolean written = new AtomicBoolean();
         Thread child = Thread.ofVirtual().start(() -> {
@@ -175,7 +175,7 @@ class CheckpointLaneTest {
 
     @Test
     void checkpointIsWrittenAfterPendingAwaitedWrite() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         assertThat(lane.putAndAwait(state(1), SHORT)).isFalse();
         lane.put(state(2));
@@ -190,34 +190,34 @@ class CheckpointLaneTest {
         this.store.hold();
         for (int i = 0; i < 500; i++) {
             StateClaim claim = new StateClaim(ChildKey.of("k" + i), 7, 100);
-            CheckpointLane lane = this.checkpoints.lane(claim);
+            CheckpointWriter lane = this.checkpoints.lane(claim);
             lane.begin(0, () -> true, this::refused);
             lane.put(state(i));
         }
-        await().until(() -> this.store.saves() == Checkpoints.MOST_AT_ONCE);
+        await().until(() -> this.store.saves() == Checkpoints.MAX_CONCURRENT_WRITES);
         this.store.release();
         await().atMost(LONG).until(() -> this.checkpoints.counts().written() == 500);
     }
 
     @Test
     void awaitedWriteBypassesStalledWrites() throws Exception {
-        List<CheckpointLane> far = IntStream.range(0, 2 * Checkpoints.MOST_AT_ONCE)
+        List<CheckpointWriter> far = IntStream.range(0, 2 * Checkpoints.MAX_CONCURRENT_WRITES)
             .mapToObj((i) -> begin(new StateClaim(ChildKey.of("far" + i), 7, 100)))
             .toList();
-        CheckpointLane queued = begin(new StateClaim(ChildKey.of("queued"), 7, 100));
-        CheckpointLane late = begin(CLAIM);
+        CheckpointWriter queued = begin(new StateClaim(ChildKey.of("queued"), 7, 100));
+        CheckpointWriter late = begin(CLAIM);
         this.store.hold();
         far.forEach((lane) -> lane.put(state(0)));
-        await().until(() -> this.store.saves() == Checkpoints.MOST_AT_ONCE);
+        await().until(() -> this.store.saves() == Checkpoints.MAX_CONCURRENT_WRITES);
         queued.put(state(1));
-        await().during(SHORT).until(() -> this.store.saves() == Checkpoints.MOST_AT_ONCE);
-        this.store.goOn();
+        await().during(SHORT).until(() -> this.store.saves() == Checkpoints.MAX_CONCURRENT_WRITES);
+        this.store.stopHolding();
         assertThat(queued.flush(LONG)).isTrue();
         assertThat(late.putAndAwait(state(2), LONG)).isTrue();
         assertThat(stored()).isEqualTo("2");
-        assertThat(this.store.saves()).isEqualTo(Checkpoints.MOST_AT_ONCE + 2);
+        assertThat(this.store.saves()).isEqualTo(Checkpoints.MAX_CONCURRENT_WRITES + 2);
         this.store.release();
-        for (CheckpointLane lane : far) {
+        for (CheckpointWriter lane : far) {
             assertThat(lane.flush(LONG)).isTrue();
         }
         assertThat(this.store.saves()).isEqualTo(far.size() + 2);
@@ -225,7 +225,7 @@ class CheckpointLaneTest {
 
     @Test
     void nextIncarnationReceivesCheckpointWrittenAfterItReadStore() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         long read = this.store.open(CLAIM).toCompletableFuture().join().version();
         assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
         assertThat(lane.begin(read, () -> true, this::refused)).isEqualTo(state(1));
@@ -234,7 +234,7 @@ class CheckpointLaneTest {
 
     @Test
     void interruptDoesNotLoseFinalCheckpoint() throws Exception {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         lane.put(state(1));
         await().until(() -> this.store.saves() == 1);
@@ -251,7 +251,7 @@ class CheckpointLaneTest {
 
     @Test
     void nextCheckpointIsWrittenAfterWriterDies() {
-        CheckpointLane lane = begin(CLAIM);
+        CheckpointWriter lane = begin(CLAIM);
         AtomicInteger asked = new AtomicInteger();
         lane.begin(0, () -> {
             if (asked.getAndIncrement() == 0) {

@@ -117,7 +117,8 @@ class SpringChildTypesTest {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(SingletonFeed.class))
             .withMessageContaining("bean 'shared' of " + Shared.class.getName() + " has the scope 'singleton'");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(NoProcess.class))
-            .withMessageContaining(NoProcess.class.getName() + " is annotated with @HubProcess but does not implement ChildProcess");
+            .withMessageContaining(
+                    NoProcess.class.getName() + " is annotated with @HubProcess but does not implement ChildProcess");
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(Blank.class))
             .withMessageContaining(Blank.class.getName() + " has a blank name");
     }

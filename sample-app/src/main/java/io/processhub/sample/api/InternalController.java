@@ -44,7 +44,7 @@ final class InternalController {
 
     @PostMapping(RESULTS)
     Map<String, History> results(@RequestBody List<String> monitors) {
-        return this.running.found(monitors);
+        return this.running.histories(monitors);
     }
 
 }

@@ -40,7 +40,7 @@ import org.springframework.web.util.UriUtils;
 @RequestMapping("/monitors")
 final class MonitorController {
 
-    private static final int LONGEST_PAGE = 1000;
+    private static final int MAX_PAGE_SIZE = 1000;
 
     private final Monitors monitors;
 
@@ -105,8 +105,8 @@ final class MonitorController {
     }
 
     private static int requireLimit(int limit) {
-        if (limit < 1 || limit > LONGEST_PAGE) {
-            throw new InvalidInputException("limit: " + limit + " (expected: from 1 to " + LONGEST_PAGE + ")");
+        if (limit < 1 || limit > MAX_PAGE_SIZE) {
+            throw new InvalidInputException("limit: " + limit + " (expected: from 1 to " + MAX_PAGE_SIZE + ")");
         }
         return limit;
     }

@@ -59,26 +59,26 @@ public final class MonitorResults {
                     Collectors.mapping((row) -> row.key().value(), Collectors.toList())));
         List<CompletableFuture<Map<String, History>>> answers = byMember.entrySet()
             .stream()
-            .map((entry) -> CompletableFuture.supplyAsync(() -> ask(entry.getKey(), entry.getValue()), THREADS))
+            .map((entry) -> CompletableFuture.supplyAsync(() -> fetch(entry.getKey(), entry.getValue()), THREADS))
             .toList();
         Map<String, History> all = new HashMap<>();
         answers.forEach((answer) -> all.putAll(answer.join()));
         return all;
     }
 
-    private Map<String, History> ask(MemberId member, List<String> monitors) {
+    private Map<String, History> fetch(MemberId member, List<String> monitors) {
         if (member.equals(this.hub.localMember().id())) {
-            return this.running.found(monitors);
+            return this.running.histories(monitors);
         }
         return this.hub.members()
             .stream()
             .filter((candidate) -> candidate.id().equals(member) && candidate.labels().containsKey(HTTP))
             .findFirst()
-            .map((owner) -> ask(owner, monitors))
+            .map((owner) -> fetch(owner, monitors))
             .orElse(Map.of());
     }
 
-    private Map<String, History> ask(Member owner, List<String> monitors) {
+    private Map<String, History> fetch(Member owner, List<String> monitors) {
         try {
             Map<String, History> found = this.client.post()
                 .uri(owner.labels().get(HTTP) + InternalController.RESULTS)

@@ -35,17 +35,17 @@ import org.springframework.stereotype.Service;
 final class Monitors {
 
     /** A safety net: the hub times out earlier, with an error for each affected child. */
-    private static final int LONGEST_WAIT_SECONDS = 60;
+    private static final int MAX_WAIT_SECONDS = 60;
 
-    private static final int AT_ONCE = 5000;
+    private static final int BATCH_SIZE = 5000;
 
     /**
      * Timeout for a full batch. Smaller requests use the hub's shorter default, so they
      * fail sooner if there is no quorum.
      */
-    private static final Duration LONGEST_START = Duration.ofSeconds(30);
+    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration MOMENT = Duration.ofSeconds(2);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final ProcessHubTemplate hub;
 
@@ -65,9 +65,10 @@ final class Monitors {
         Map<ChildKey, List<Claim>> started = new LinkedHashMap<>();
         List<ChildError> errors = new ArrayList<>();
         StartOptions few = StartOptions.defaults().checkExisting(false);
-        StartOptions options = (specs.size() < AT_ONCE) ? few : few.timeout(LONGEST_START);
-        for (int i = 0; i < specs.size(); i += AT_ONCE) {
-            StartResult some = await(this.hub.startAll(specs.subList(i, Math.min(i + AT_ONCE, specs.size())), options));
+        StartOptions options = (specs.size() < BATCH_SIZE) ? few : few.timeout(BATCH_TIMEOUT);
+        for (int i = 0; i < specs.size(); i += BATCH_SIZE) {
+            StartResult some = await(
+                    this.hub.startAll(specs.subList(i, Math.min(i + BATCH_SIZE, specs.size())), options));
             started.putAll(some.started());
             errors.addAll(some.errors());
         }
@@ -97,7 +98,7 @@ final class Monitors {
      * just before the monitor runs.
      */
     MonitorReport report(String id) {
-        long end = System.nanoTime() + MOMENT.toNanos();
+        long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
         while (true) {
             ChildRecord row = this.hub.find(checked(id))
                 .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
@@ -109,7 +110,7 @@ final class Monitors {
                 throw Problems.unavailable("Monitor '" + id + "' runs on " + MonitorRow.of(row).member()
                         + ", but that member is not responding or the monitor is moving. Try again.");
             }
-            LockSupport.parkNanos(MOMENT.toNanos() / 40);
+            LockSupport.parkNanos(REPORT_TIMEOUT.toNanos() / 40);
         }
     }
 
@@ -158,11 +159,11 @@ final class Monitors {
 
     private static <T> T await(CompletableFuture<T> answer) {
         try {
-            return answer.get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
+            return answer.get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
         }
         catch (TimeoutException ex) {
-            throw Problems
-                .unavailable("The hub did not respond within " + LONGEST_WAIT_SECONDS + " s. The operation may still complete.");
+            throw Problems.unavailable(
+                    "The hub did not respond within " + MAX_WAIT_SECONDS + " s. The operation may still complete.");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

@@ -33,7 +33,7 @@ final class OwnerClient {
      * Return the identity of the member that runs the monitor. Fails with status 503 if
      * the service cannot be discovered.
      */
-    InternalController.Self ask(ChildKey monitor) {
+    InternalController.Self findOwner(ChildKey monitor) {
         try {
             InternalController.Self answer = this.client.get()
                 .uri("http://" + this.service + InternalController.SELF)

@@ -1,6 +1,7 @@
 package io.processhub.sample.api;
 
 import io.processhub.ChildKey;
+
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -18,7 +19,7 @@ final class OwnerController {
     /** Forward the request to the member that runs the monitor, and return its ID. */
     @GetMapping("/monitors/{id}/owner")
     InternalController.Self owner(@PathVariable String id) {
-        return this.owners.ask(ChildKey.of(Monitors.checked(id)));
+        return this.owners.findOwner(ChildKey.of(Monitors.checked(id)));
     }
 
 }

@@ -21,14 +21,14 @@ final class ProblemAdvice extends ResponseEntityExceptionHandler {
 
     /** Handle a hub that is not running or cannot accept requests at the moment. */
     @ExceptionHandler
-    ProblemDetail refused(ProcessHubException ex) {
+    ProblemDetail unavailable(ProcessHubException ex) {
         return ProblemDetail.forStatusAndDetail(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(ex.getMessage()));
     }
 
     /** Handle a lost quorum, adding the numbers of visible and required members. */
     @ExceptionHandler
     ProblemDetail noQuorum(NoQuorumException ex) {
-        ProblemDetail problem = refused(ex);
+        ProblemDetail problem = unavailable(ex);
         problem.setTitle("No quorum");
         problem.setProperty("visible", ex.quorum().visible());
         problem.setProperty("required", ex.quorum().required());

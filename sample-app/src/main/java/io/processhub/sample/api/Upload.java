@@ -10,16 +10,17 @@ import java.io.InputStream;
 final class Upload {
 
     /** Enough for about 200,000 monitors. */
-    static final int LONGEST = 16 * 1024 * 1024;
+    static final int MAX_BYTES = 16 * 1024 * 1024;
 
     private Upload() {
     }
 
     /** Read the whole body, or fail with status 413 if it is too large. */
     static byte[] read(InputStream body) throws IOException {
-        byte[] read = body.readNBytes(LONGEST + 1);
-        if (read.length > LONGEST) {
-            throw Problems.tooLarge("body: more than " + LONGEST / 1024 / 1024 + " MB (expected: a smaller body; split it into several requests)");
+        byte[] read = body.readNBytes(MAX_BYTES + 1);
+        if (read.length > MAX_BYTES) {
+            throw Problems.tooLarge("body: more than " + MAX_BYTES / 1024 / 1024
+                    + " MB (expected: a smaller body; split it into several requests)");
         }
         return read;
     }

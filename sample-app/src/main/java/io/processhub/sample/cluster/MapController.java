@@ -3,6 +3,7 @@ package io.processhub.sample.cluster;
 import java.io.IOException;
 
 import io.processhub.ProcessHubTemplate;
+
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -24,11 +25,11 @@ final class MapController implements WebMvcConfigurer {
 
     private final ProcessHubTemplate hub;
 
-    private final MapNews news;
+    private final MapChangeNotifier notifier;
 
-    MapController(ProcessHubTemplate hub, MapNews news) {
+    MapController(ProcessHubTemplate hub, MapChangeNotifier notifier) {
         this.hub = hub;
-        this.news = news;
+        this.notifier = notifier;
     }
 
     @Override
@@ -50,7 +51,8 @@ final class MapController implements WebMvcConfigurer {
 
     private void show(SseEmitter reader) {
         try {
-            for (long seen = this.news.await(NOTHING); this.news.isRunning(); seen = this.news.await(seen)) {
+            for (long seen = this.notifier.await(NOTHING); this.notifier
+                .isRunning(); seen = this.notifier.await(seen)) {
                 reader.send(MapView.of(this.hub), MediaType.APPLICATION_JSON);
                 Thread.sleep(PAUSE_MILLIS);
             }

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * hold claims
  * @param monitors the number of monitors
  * @param waiting the number of pending monitors
- * @param dots the replicas and pending monitors; empty if there are more than {@value
- * #MOST_DOTS}, which would be too many to tell apart
+ * @param dots the replicas and pending monitors; empty if there are more than
+ * {@value #MAX_DOTS}, which would be too many to tell apart
  */
 record MapView(boolean alive, Quorum quorum, List<Segment> segments, int monitors, int waiting, List<Dot> dots) {
 
-    static final int MOST_DOTS = 300;
+    static final int MAX_DOTS = 300;
 
     /**
      * A member's segment of the ring.
@@ -98,7 +98,7 @@ record MapView(boolean alive, Quorum quorum, List<Segment> segments, int monitor
         }
         int waiting = (int) rows.stream().filter(ChildRecord::isPending).count();
         return new MapView(hub.isAlive(), hub.quorum(), List.copyOf(segments.values()), rows.size(), waiting,
-                (dots.size() > MOST_DOTS) ? List.of() : List.copyOf(dots));
+                (dots.size() > MAX_DOTS) ? List.of() : List.copyOf(dots));
     }
 
 }

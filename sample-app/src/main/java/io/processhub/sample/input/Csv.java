@@ -11,6 +11,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.core.NestedExceptionUtils;
 
 /**
@@ -26,7 +27,7 @@ record Csv(List<String> columns, List<Row> rows) {
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
     /** Number of leading records that are searched for the header. */
-    private static final int TOP = 10;
+    private static final int HEADER_SEARCH_LIMIT = 10;
 
     /**
      * One CSV record.
@@ -72,7 +73,7 @@ record Csv(List<String> columns, List<Row> rows) {
             .ofCsvRecord(text)
             .iterator();
         try {
-            for (int i = 0; i < TOP && records.hasNext(); i++) {
+            for (int i = 0; i < HEADER_SEARCH_LIMIT && records.hasNext(); i++) {
                 Row header = Row.of(records.next());
                 List<String> columns = header.fields().stream().map((name) -> name.toLowerCase(Locale.ROOT)).toList();
                 if (columns.containsAll(required)) {

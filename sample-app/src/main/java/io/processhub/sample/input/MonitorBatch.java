@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import org.jspecify.annotations.Nullable;
+
 import org.springframework.util.StringUtils;
 
 /**
@@ -21,7 +22,7 @@ public final class MonitorBatch {
 
     private static final List<String> COLUMNS = List.of("id", "url", "interval");
 
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_REPORTED_ERRORS = 20;
 
     private final Map<ChildKey, String> places = new HashMap<>();
 
@@ -92,9 +93,9 @@ public final class MonitorBatch {
     private List<ChildSpec> specs(String expected) {
         int wrong = this.problems.size();
         if (wrong > 0) {
-            String named = String.join("\n", this.problems.subList(0, Math.min(wrong, MOST_NAMED)));
+            String named = String.join("\n", this.problems.subList(0, Math.min(wrong, MAX_REPORTED_ERRORS)));
             throw new InvalidInputException(
-                    named + ((wrong > MOST_NAMED) ? "\nand " + (wrong - MOST_NAMED) + " more" : ""));
+                    named + ((wrong > MAX_REPORTED_ERRORS) ? "\nand " + (wrong - MAX_REPORTED_ERRORS) + " more" : ""));
         }
         if (this.specs.isEmpty()) {
             throw new InvalidInputException("no monitors (expected: " + expected + ")");

@@ -27,9 +27,9 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
     /** The no-break space, which is common in text copied from web pages. */
     private static final char NO_BREAK = '\u00a0';
 
-    static final int MOST_TAGS = 20;
+    static final int MAX_TAGS = 20;
 
-    static final int LONGEST_TAG = 100;
+    static final int MAX_TAG_LENGTH = 100;
 
     /**
      * Validate this request and convert it to a child spec.
@@ -57,15 +57,15 @@ record MonitorRequest(@Nullable String id, @Nullable String url, @Nullable Strin
     }
 
     private Set<String> checkedTags() {
-        if (this.tags.size() > MOST_TAGS) {
-            throw new InvalidInputException("tags: " + this.tags.size() + " (expected: at most " + MOST_TAGS + ")");
+        if (this.tags.size() > MAX_TAGS) {
+            throw new InvalidInputException("tags: " + this.tags.size() + " (expected: at most " + MAX_TAGS + ")");
         }
         Set<String> checked = new LinkedHashSet<>();
         for (String tag : this.tags) {
             String given = required("tags", tag);
-            if (given.length() > LONGEST_TAG) {
+            if (given.length() > MAX_TAG_LENGTH) {
                 throw new InvalidInputException(
-                        "tags: " + shortened(given) + " (expected: at most " + LONGEST_TAG + " characters each)");
+                        "tags: " + shortened(given) + " (expected: at most " + MAX_TAG_LENGTH + " characters each)");
             }
             checked.add(given);
         }

@@ -22,7 +22,7 @@ final class TextFile {
      * @throws InvalidInputException if the file is not valid in that charset
      */
     static String read(byte[] file, @Nullable Charset declared) {
-        Charset charset = marked(file, (declared != null) ? declared : StandardCharsets.UTF_8);
+        Charset charset = detectCharset(file, (declared != null) ? declared : StandardCharsets.UTF_8);
         try {
             String text = charset.newDecoder().decode(ByteBuffer.wrap(file)).toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
@@ -38,7 +38,7 @@ final class TextFile {
      * Detect the charset from a byte order mark. Without one, UTF-16 is recognized by the
      * zero byte next to the first letter of the header.
      */
-    private static Charset marked(byte[] file, Charset otherwise) {
+    private static Charset detectCharset(byte[] file, Charset otherwise) {
         if (file.length < 2) {
             return otherwise;
         }

@@ -17,7 +17,7 @@ import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the application with several members in this JVM. */
@@ -67,7 +67,10 @@ class MonitorTakeoverTest {
     }
 
     private static List<CallResult> results(TestMember member) {
-        return member.bean(RunningMonitors.class).found(List.of("site")).getOrDefault("site", History.NONE).results();
+        return member.bean(RunningMonitors.class)
+            .histories(List.of("site"))
+            .getOrDefault("site", History.NONE)
+            .results();
     }
 
 }

@@ -19,7 +19,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 
-import static io.processhub.sample.Patience.await;
+import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -30,8 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MonitorsAloneTest {
 
     @Test
-    void monitorReportsResults(@Autowired Monitors monitors, @Autowired ProcessHubTemplate hub)
-            throws IOException {
+    void monitorReportsResults(@Autowired Monitors monitors, @Autowired ProcessHubTemplate hub) throws IOException {
         assertThat(hub.members()).hasSize(1);
         try (Target target = new Target()) {
             monitors

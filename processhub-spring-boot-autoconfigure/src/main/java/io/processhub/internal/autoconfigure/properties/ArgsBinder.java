@@ -51,7 +51,7 @@ final class ArgsBinder {
                     : this.binder.bind(name, target, strict).orElse(null);
         }
         catch (BindException ex) {
-            throw refused(ex, name, type);
+            throw translate(ex, name, type);
         }
     }
 
@@ -59,7 +59,7 @@ final class ArgsBinder {
      * Translate the failures that need an explanation specific to child arguments. Spring
      * Boot reports all other failures well enough.
      */
-    private static RuntimeException refused(BindException failure, String name, ResolvableType type) {
+    private static RuntimeException translate(BindException failure, String name, ResolvableType type) {
         if (failure.getCause() instanceof InvalidConfigurationPropertyValueException misread) {
             return misread;
         }
@@ -71,7 +71,7 @@ final class ArgsBinder {
             cause = cause.getCause();
         }
         return (cause != null && cause.getCause() instanceof IllegalArgumentException refusal)
-                ? Setting.invalid(failure.getName().toString(), refusal) : failure;
+                ? PropertyValidation.invalid(failure.getName().toString(), refusal) : failure;
     }
 
     /**
@@ -105,7 +105,7 @@ final class ArgsBinder {
 
     private static RuntimeException unknown(ConfigurationProperty property, String name, Class<?> type) {
         if (!type.isRecord()) {
-            return Setting.invalid(property.getName().toString(), property.getValue(),
+            return PropertyValidation.invalid(property.getName().toString(), property.getValue(),
                     (type == Void.class) ? "The child type takes no arguments."
                             : type.isInterface()
                                     ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind"
@@ -116,7 +116,7 @@ final class ArgsBinder {
         List<String> known = Arrays.stream(type.getRecordComponents())
             .map((component) -> DataObjectPropertyName.toDashedForm(component.getName()))
             .toList();
-        return Setting.invalid(property.getName().toString(), property.getValue(),
+        return PropertyValidation.invalid(property.getName().toString(), property.getValue(),
                 type.getSimpleName() + " has no property '" + name + "' (expected: one of " + known + ")"
                         + Suggestion.didYouMean(name, known),
                 null);

@@ -121,7 +121,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         if (join == HazelcastSettings.Join.TCP) {
             requireAddresses();
         }
-        check(MemberAddress.isHere(address), "bind-address", address,
+        check(MemberAddress.isLocal(address), "bind-address", address,
                 "an address of this machine" + (address.equals("0.0.0.0") ? ", not the wildcard address" : ""));
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
@@ -134,7 +134,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      * Validate the properties that control waiting for other members.
      * @throws IllegalArgumentException if a property is invalid
      */
-    public void checkWaiting() {
+    public void validateJoinWait() {
         check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
         Duration wait = this.join.maxWait;
         check(wait == null || !wait.isNegative(), "join.max-wait", String.valueOf(wait), "0 or more");
@@ -157,8 +157,8 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     private void requireAddresses() {
         for (int i = 0; i < this.join.members.size(); i++) {
             String address = this.join.members.get(i);
-            check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'",
-                    address.isBlank() ? "an address; check for an extra comma" : "host:port, with a port from 1 to 65535");
+            check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'", address.isBlank()
+                    ? "an address; check for an extra comma" : "host:port, with a port from 1 to 65535");
         }
     }
 

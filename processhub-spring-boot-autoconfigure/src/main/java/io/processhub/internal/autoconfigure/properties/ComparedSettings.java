@@ -27,7 +27,7 @@ public final class ComparedSettings {
         settings.add("distribution", hub.distribution().strategy(), hub.distribution());
         settings.add("redundancy", hub.redundancy().strategy(), hub.redundancy());
         settings.add("partition-tolerance", hub.partitionTolerance().strategy(), hub.partitionTolerance());
-        if (hub.partitionTolerance().nodesAtFirst() > 0) {
+        if (hub.partitionTolerance().initialMapQuorum() > 0) {
             settings.add("lease-duration", hub.leaseDuration());
         }
         return settings.values;

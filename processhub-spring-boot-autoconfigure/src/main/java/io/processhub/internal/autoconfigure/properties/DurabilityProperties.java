@@ -30,9 +30,9 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
         @DefaultValue("1s") Duration checkpointDelay, @DefaultValue("3s") Duration clusterSettle,
         @DefaultValue("500") int recoveryRate) {
 
-    private static final Duration LONGEST_DELAY = Duration.ofHours(1);
+    private static final Duration MAX_CHECKPOINT_DELAY = Duration.ofHours(1);
 
-    private static final Duration LONGEST = Duration.ofSeconds(6);
+    private static final Duration MAX_TIME_LIMIT = Duration.ofSeconds(6);
 
     /** Where children are persisted. */
     public enum Store {
@@ -84,7 +84,7 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      */
     public Duration checkedCheckpointDelay() {
         if (this.checkpointDelay.isNegative() || this.checkpointDelay.toNanosPart() != 0
-                || this.checkpointDelay.compareTo(LONGEST_DELAY) > 0) {
+                || this.checkpointDelay.compareTo(MAX_CHECKPOINT_DELAY) > 0) {
             throw new IllegalArgumentException(
                     "checkpoint-delay: " + this.checkpointDelay + " (expected: whole seconds, at most 1 hour)");
         }
@@ -98,9 +98,9 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if it is invalid
      */
     public Duration checkedTimeLimit() {
-        if (!this.timeLimit.isPositive() || this.timeLimit.compareTo(LONGEST) > 0) {
+        if (!this.timeLimit.isPositive() || this.timeLimit.compareTo(MAX_TIME_LIMIT) > 0) {
             throw new IllegalArgumentException("time-limit: " + this.timeLimit + " (expected: more than 0, at most "
-                    + LONGEST.toSeconds() + " s)");
+                    + MAX_TIME_LIMIT.toSeconds() + " s)");
         }
         return this.timeLimit;
     }

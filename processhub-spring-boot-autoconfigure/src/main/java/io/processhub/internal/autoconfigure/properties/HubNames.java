@@ -50,7 +50,7 @@ public final class HubNames {
      */
     static void require(String name) {
         if (!VALID.matcher(name).matches()) {
-            throw Setting.invalid(HUBS + "." + name, name,
+            throw PropertyValidation.invalid(HUBS + "." + name, name,
                     name + " (expected: a hub name of lower-case letters, digits and dashes, starting with a letter)",
                     null);
         }

@@ -33,7 +33,7 @@ public final class MemberAddress {
     }
 
     /** Return whether this member can listen on the address. */
-    static boolean isHere(String address) {
+    static boolean isLocal(String address) {
         if (isRange(address)) {
             return true;
         }
@@ -53,7 +53,7 @@ public final class MemberAddress {
         if (!isRange(address) && !isLiteral(address)) {
             try {
                 for (InetAddress found : InetAddress.getAllByName(address)) {
-                    if (isHere(found.getHostAddress())) {
+                    if (isLocal(found.getHostAddress())) {
                         return found.getHostAddress();
                     }
                 }

@@ -107,7 +107,8 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
 
     private static int required(@Nullable Integer quorumSize, String expected) {
         if (quorumSize == null) {
-            throw new IllegalArgumentException("quorum-size: " + Setting.NOT_SET + " (expected: " + expected + ")");
+            throw new IllegalArgumentException(
+                    "quorum-size: " + PropertyValidation.NOT_SET + " (expected: " + expected + ")");
         }
         return quorumSize;
     }
@@ -127,7 +128,7 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * Return the number of nodes that the maps require until the hub sets the actual
      * quorum, or 0 if the strategy never requires a quorum.
      */
-    public int nodesAtFirst() {
+    public int initialMapQuorum() {
         return switch (this.strategy) {
             case DIVERGENCE -> 0;
             case STATIC_QUORUM -> (this.staticQuorum.quorumSize != null) ? this.staticQuorum.quorumSize : 1;

@@ -12,7 +12,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.StateKeeping;
+import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
@@ -88,7 +88,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public SpringChildTypes toChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs) {
-        return Setting.under("processhub", () -> new SpringChildTypes(beans, hub, hubs, bytes(this.maxMessageSize)));
+        return PropertyValidation.under("processhub",
+                () -> new SpringChildTypes(beans, hub, hubs, bytes(this.maxMessageSize)));
     }
 
     /**
@@ -96,7 +97,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
     public ExecutionSettings toExecution() {
-        return Setting.under("processhub.calls", () -> this.calls.toSettings(this.virtualThreads.addCarriers));
+        return PropertyValidation.under("processhub.calls",
+                () -> this.calls.toSettings(this.virtualThreads.addCarriers));
     }
 
     private static int bytes(DataSize size) {
@@ -107,10 +109,10 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * Return the configuration for saving the state of children.
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
-    public StateKeeping toKeeping(StateStore store, StateSerializer serializer) {
-        HandoverSettings handover = Setting.under("processhub.migration.hot-swap", this.migration::handover);
-        return Setting.under("processhub",
-                () -> new StateKeeping(store, serializer, bytes(this.maxStateSize), handover));
+    public StateSettings toKeeping(StateStore store, StateSerializer serializer) {
+        HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
+        return PropertyValidation.under("processhub",
+                () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

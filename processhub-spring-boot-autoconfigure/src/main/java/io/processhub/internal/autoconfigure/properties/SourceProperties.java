@@ -21,7 +21,7 @@ public record SourceProperties(@DefaultValue("30s") Duration interval, @DefaultV
         @DefaultValue("false") boolean stopUnlisted) {
 
     public SourceSettings toSettings() {
-        return Setting.under("processhub.sources",
+        return PropertyValidation.under("processhub.sources",
                 () -> new SourceSettings(this.interval, this.maxStoppedShare, this.stopUnlisted));
     }
 

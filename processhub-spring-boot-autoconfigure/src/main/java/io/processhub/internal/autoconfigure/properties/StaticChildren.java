@@ -70,7 +70,8 @@ public final class StaticChildren {
             String prefix = PREFIX + "[" + i + "]";
             ChildSpec spec = spec(prefix, children.get(i));
             if (!keys.add(spec.key())) {
-                throw Setting.invalid(prefix + ".id", spec.key(), "Another child in the list has the same id.", null);
+                throw PropertyValidation.invalid(prefix + ".id", spec.key(),
+                        "Another child in the list has the same id.", null);
             }
             specs.add(spec);
         }
@@ -82,34 +83,34 @@ public final class StaticChildren {
         String type = (child.type() != null) ? child.type() : "";
         Object args = this.binder.bind(prefix + ".args", argsType(prefix, type));
         RestartPolicy policy = (child.restart() != null) ? this.restart.withMode(child.restart()) : null;
-        ChildSpec spec = Setting.under(prefix, () -> new ChildSpec(key, type, args, Set.copyOf(child.tags()),
+        ChildSpec spec = PropertyValidation.under(prefix, () -> new ChildSpec(key, type, args, Set.copyOf(child.tags()),
                 child.metadata(), policy, child.shutdown(), new Placement(child.labels(), child.members())));
         try {
             this.types.encode(spec);
         }
         catch (ChildTypes.InvalidArgsException ex) {
-            throw Setting.invalid(prefix + ".args", ex);
+            throw PropertyValidation.invalid(prefix + ".args", ex);
         }
         return spec.metadata(ChildSource.METADATA, ChildSources.CONFIGURATION);
     }
 
     private static ChildKey key(String prefix, @Nullable String id) {
         if (id == null) {
-            throw Setting.invalid(prefix + ".id", null,
+            throw PropertyValidation.invalid(prefix + ".id", null,
                     "not set (expected: 1 to " + ChildKey.MAX_LENGTH + " characters)", null);
         }
         try {
             return new ChildKey(id);
         }
         catch (IllegalArgumentException ex) {
-            throw Setting.invalid(prefix + ".id", id, ex.getMessage(), ex);
+            throw PropertyValidation.invalid(prefix + ".id", id, ex.getMessage(), ex);
         }
     }
 
     private ResolvableType argsType(String prefix, String type) {
         List<String> known = this.types.names();
         if (!known.contains(type)) {
-            throw Setting.invalid(prefix + ".type", type,
+            throw PropertyValidation.invalid(prefix + ".type", type,
                     "There is no child type '" + type + "' (expected: "
                             + (known.isEmpty() ? "the value of a @HubProcess annotation; no class in a scanned package"
                                     + " has one" : String.join(", ", known))

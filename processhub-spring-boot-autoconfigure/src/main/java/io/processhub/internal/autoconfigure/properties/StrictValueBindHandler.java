@@ -36,14 +36,14 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private static final String HIDDEN = "******";
 
-    private static final String SECRET_ALONE = "quotes or wrongly decoded characters would become part of the value"
-    + " (expected: only the secret)";
+    private static final String INVALID_SECRET_MESSAGE = "quotes or wrongly decoded characters would become part of the value"
+            + " (expected: only the secret)";
 
-    private final boolean ofApplication;
+    private final boolean bindsChildArgs;
 
-    private StrictValueBindHandler(BindHandler parent, boolean ofApplication) {
+    private StrictValueBindHandler(BindHandler parent, boolean bindsChildArgs) {
         super(parent);
-        this.ofApplication = ofApplication;
+        this.bindsChildArgs = bindsChildArgs;
     }
 
     /** Create a handler for the hub's properties. All other properties are unaffected. */
@@ -106,7 +106,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
             }
             case Duration time -> {
                 YamlScalar.requireAsTyped(property);
-                if (BareNumber.isTime(typed(name, context), target)) {
+                if (UnitlessNumberValidator.isTime(typed(name, context), target)) {
                     log.info("{} has no unit: {} is read as {} ms", property.getName(), property.getValue(),
                             time.toMillis());
                 }
@@ -114,7 +114,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
             }
             case DataSize size -> {
                 YamlScalar.requireAsTyped(property);
-                if (BareNumber.isSize(typed(name, context), target)) {
+                if (UnitlessNumberValidator.isSize(typed(name, context), target)) {
                     log.info("{} has no unit: {} is read as {} bytes", property.getName(), property.getValue(),
                             size.toBytes());
                 }
@@ -131,15 +131,15 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         }
         catch (IllegalArgumentException ex) {
             boolean secret = isSecret(property);
-            throw Setting.invalid(property.getName().toString(), secret ? HIDDEN : property.getValue(),
-                    secret ? SECRET_ALONE : ex.getMessage(), secret ? null : ex);
+            throw PropertyValidation.invalid(property.getName().toString(), secret ? HIDDEN : property.getValue(),
+                    secret ? INVALID_SECRET_MESSAGE : ex.getMessage(), secret ? null : ex);
         }
     }
 
     private String text(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
         YamlScalar.requireAsTyped(property);
-        if (this.ofApplication) {
-            LegibleText.requireEncoding(text);
+        if (this.bindsChildArgs) {
+            StringValueValidator.requireEncoding(text);
             return text;
         }
         return legible(property, name, text);
@@ -148,13 +148,13 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     private static String legible(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
         // A secret may contain text that looks like a comment.
         if (!YamlScalar.isSourceOf(property) && !isSecret(property)) {
-            LegibleText.requireNoComment(text, FREE.stream().anyMatch((part) -> part.isAncestorOf(name)));
+            StringValueValidator.requireNoComment(text, FREE.stream().anyMatch((part) -> part.isAncestorOf(name)));
         }
-        return LegibleText.of(text);
+        return StringValueValidator.of(text);
     }
 
     private static boolean isSecret(ConfigurationProperty property) {
-        return property.getName().getLastElement(Form.UNIFORM).equals(HubKeys.SECRET);
+        return property.getName().getLastElement(Form.UNIFORM).equals(HubPropertyNameValidator.SECRET);
     }
 
     /** Return the value as a string, with placeholders resolved. */

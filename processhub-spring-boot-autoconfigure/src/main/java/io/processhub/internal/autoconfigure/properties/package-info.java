@@ -1,7 +1,7 @@
 /**
  * The {@code processhub.*} configuration properties and their validation. Start with
- * {@link ProcessHubProperties}. If an application has several hubs, {@link HubView} binds
- * the properties of each one.
+ * {@link ProcessHubProperties}. If an application has several hubs,
+ * {@link HubScopedProperties} binds the properties of each one.
  * <p>
  * Validation is stricter than Spring Boot's binding: misspelled or misplaced keys, and
  * keys or values that binding would silently alter, cause startup to fail with a report

@@ -39,7 +39,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     private final List<Message> received = new ArrayList<>();
 
-    private boolean heard;
+    private boolean delivered;
 
     public Delivery() {
     }
@@ -69,13 +69,13 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         Object hub = getNodeEngine().getHazelcastInstance().getUserContext().get(address(this.hubId));
         if (hub instanceof Cluster.Listener listener) {
             this.received.forEach(listener::received);
-            this.heard = true;
+            this.delivered = true;
         }
     }
 
     @Override
     public Object getResponse() {
-        return this.heard;
+        return this.delivered;
     }
 
     /**

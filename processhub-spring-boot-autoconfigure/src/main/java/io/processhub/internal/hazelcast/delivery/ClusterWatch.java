@@ -31,7 +31,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private static final Logger log = EscapingLogger.of(ClusterWatch.class);
 
-    private static final long MILLIS_BETWEEN_LOOKS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final HazelcastInstance hazelcast;
 
@@ -45,7 +45,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private UUID lifecycleId = new UUID(0, 0);
 
-    private volatile boolean over;
+    private volatile boolean closed;
 
     private String lastSelf = "";
 
@@ -63,9 +63,9 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     void open() {
         this.membershipId = this.hazelcast.getCluster().addMembershipListener(this);
         this.lifecycleId = this.hazelcast.getLifecycleService().addLifecycleListener(this);
-        tellNodes();
+        publishNodes();
         if (!this.hazelcast.getLifecycleService().isRunning()) {
-            tellEnd("Hazelcast has shut down");
+            publishShutdown("Hazelcast has shut down");
         }
         Thread.ofPlatform().name("processhub-end-watch").daemon().start(this::watchForEnd);
     }
@@ -76,10 +76,10 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      */
     private void watchForEnd() {
         try {
-            while (!this.over && this.hazelcast.getLifecycleService().isRunning()) {
-                TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN_LOOKS);
+            while (!this.closed && this.hazelcast.getLifecycleService().isRunning()) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-            tellEnd("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
+            publishShutdown("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
@@ -89,7 +89,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     /** Stop all notifications. Safe to call after the instance has shut down. */
     void close() {
         synchronized (this) {
-            this.over = true;
+            this.closed = true;
         }
         try {
             this.hazelcast.getLifecycleService().removeLifecycleListener(this.lifecycleId);
@@ -102,28 +102,28 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     @Override
     public void memberAdded(MembershipEvent event) {
-        tellNodes();
+        publishNodes();
     }
 
     @Override
     public void memberRemoved(MembershipEvent event) {
-        tellNodes();
+        publishNodes();
     }
 
     @Override
     public void stateChanged(LifecycleEvent event) {
         switch (event.getState()) {
-            case MERGED -> tellNodesAfterMerge();
+            case MERGED -> publishNodesAfterMerge();
             case MERGE_FAILED ->
-                tellEnd("Hazelcast could not merge with the rest of the cluster after a network partition");
-            case SHUTTING_DOWN, SHUTDOWN -> tellEnd("Hazelcast has shut down");
+                publishShutdown("Hazelcast could not merge with the rest of the cluster after a network partition");
+            case SHUTTING_DOWN, SHUTDOWN -> publishShutdown("Hazelcast has shut down");
             default -> {
             }
         }
     }
 
-    private synchronized void tellNodes() {
-        if (this.over) {
+    private synchronized void publishNodes() {
+        if (this.closed) {
             return;
         }
         Cluster cluster = this.hazelcast.getCluster();
@@ -132,7 +132,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         boolean changed = !self.equals(this.lastSelf) || !nodes.equals(this.lastNodes);
         if (changed && nodes.contains(self)) {
             if (!this.lastNodes.containsAll(nodes)) {
-                this.partitions.nodesCame();
+                this.partitions.nodesJoined();
             }
             this.lastSelf = self;
             this.lastNodes = nodes;
@@ -162,14 +162,14 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * Notify the listener even if the member list has not changed, because the maps of
      * both sides have only now been merged.
      */
-    private synchronized void tellNodesAfterMerge() {
+    private synchronized void publishNodesAfterMerge() {
         this.lastNodes = List.of();
-        tellNodes();
+        publishNodes();
     }
 
-    private synchronized void tellEnd(String reason) {
-        if (!this.over) {
-            this.over = true;
+    private synchronized void publishShutdown(String reason) {
+        if (!this.closed) {
+            this.closed = true;
             this.listener.ended(reason);
         }
     }

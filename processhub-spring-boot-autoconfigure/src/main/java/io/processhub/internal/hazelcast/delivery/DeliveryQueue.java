@@ -25,12 +25,12 @@ final class DeliveryQueue {
 
     private static final Logger log = EscapingLogger.of(DeliveryQueue.class);
 
-    private static final int MOST_WAITING = 200_000;
+    private static final int MAX_QUEUED = 200_000;
 
-    private static final int MOST_IN_ONE = 1_000;
+    private static final int MAX_BATCH_SIZE = 1_000;
 
     /** Limits how long one delivery occupies the connection. */
-    private static final int ENOUGH_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_BYTES = 256 * 1024;
 
     private final String node;
 
@@ -59,7 +59,7 @@ final class DeliveryQueue {
             return;
         }
         synchronized (this.waiting) {
-            if (this.waiting.size() >= MOST_WAITING) {
+            if (this.waiting.size() >= MAX_QUEUED) {
                 log.debug("Dropped {} messages to node {}: {} are already queued.", parcels.size(), this.node,
                         this.waiting.size());
                 return;
@@ -107,7 +107,7 @@ final class DeliveryQueue {
     private List<Parcel> next() {
         List<Parcel> parcels = new ArrayList<>();
         int bytes = 0;
-        while (parcels.size() < MOST_IN_ONE && bytes < ENOUGH_BYTES) {
+        while (parcels.size() < MAX_BATCH_SIZE && bytes < MAX_BATCH_BYTES) {
             Parcel parcel = poll(parcels.isEmpty());
             if (parcel == null) {
                 break;

@@ -18,10 +18,10 @@ import io.processhub.internal.protocol.VotingMessage;
 record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
 
     /** Shorter than a lease, because a later vote would be useless. */
-    private static final Duration PATIENCE_WITH_VOTES = Duration.ofMillis(250);
+    private static final Duration VOTE_TIMEOUT = Duration.ofMillis(250);
 
     /** Longer than the typical pauses of a busy JVM. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Transports parcels to a node. */
     interface Carrier {
@@ -37,8 +37,8 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
 
     static DeliveryQueues to(String node, Carrier carrier) {
         return new DeliveryQueues(
-                new DeliveryQueue(node, PATIENCE_WITH_VOTES, (parcels) -> carrier.deliver(node, true, parcels)),
-                new DeliveryQueue(node, PATIENCE, (parcels) -> carrier.deliver(node, false, parcels)));
+                new DeliveryQueue(node, VOTE_TIMEOUT, (parcels) -> carrier.deliver(node, true, parcels)),
+                new DeliveryQueue(node, TIMEOUT, (parcels) -> carrier.deliver(node, false, parcels)));
     }
 
     void send(List<Parcel> parcels) {

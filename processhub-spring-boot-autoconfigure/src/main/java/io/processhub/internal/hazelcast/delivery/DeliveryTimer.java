@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class DeliveryTimer {
 
-    private final long patience;
+    private final long timeoutNanos;
 
     private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
 
@@ -21,8 +21,8 @@ final class DeliveryTimer {
 
     private boolean set;
 
-    DeliveryTimer(Duration patience) {
-        this.patience = patience.toNanos();
+    DeliveryTimer(Duration timeoutNanos) {
+        this.timeoutNanos = timeoutNanos.toNanos();
     }
 
     /**
@@ -31,18 +31,18 @@ final class DeliveryTimer {
      */
     synchronized void watch(CompletableFuture<?> delivery) {
         this.latest = delivery;
-        this.deadline = System.nanoTime() + this.patience;
+        this.deadline = System.nanoTime() + this.timeoutNanos;
         if (!this.set) {
-            ringIn(this.patience);
+            schedule(this.timeoutNanos);
         }
     }
 
-    private void ringIn(long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run).execute(this::ring);
+    private void schedule(long nanos) {
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run).execute(this::checkDeadline);
         this.set = true;
     }
 
-    private void ring() {
+    private void checkDeadline() {
         CompletableFuture<?> overdue;
         synchronized (this) {
             this.set = false;
@@ -51,7 +51,7 @@ final class DeliveryTimer {
             }
             long left = this.deadline - System.nanoTime();
             if (left > 0) {
-                ringIn(left);
+                schedule(left);
                 return;
             }
             overdue = this.latest;

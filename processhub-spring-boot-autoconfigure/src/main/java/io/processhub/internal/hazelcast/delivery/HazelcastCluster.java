@@ -65,7 +65,7 @@ public final class HazelcastCluster implements Cluster {
      * Make a node announce its protocol version when it joins. This applies even to a
      * node without a hub, because it stores a share of the maps.
      */
-    public static void tellProtocol(Config config) {
+    public static void announceProtocol(Config config) {
         config.getMemberAttributeConfig().setAttribute(PROTOCOL, String.valueOf(Message.PROTOCOL));
     }
 

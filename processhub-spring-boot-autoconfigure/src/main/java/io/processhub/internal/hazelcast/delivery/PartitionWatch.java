@@ -10,15 +10,15 @@ import io.processhub.internal.runtime.Cluster.Listener;
 /** Notifies a listener while Hazelcast migrates partitions to nodes that have joined. */
 final class PartitionWatch {
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     /**
      * Two checks are needed, because the first may run before the master has planned the
      * migrations.
      */
-    private static final int CALM_LOOKS = 2;
+    private static final int STABLE_POLLS = 2;
 
     private final HazelcastInstance hazelcast;
 
@@ -32,18 +32,18 @@ final class PartitionWatch {
     }
 
     /** Report repartitioning, and watch for its end in the background. */
-    void nodesCame() {
+    void nodesJoined() {
         long number = this.latest.incrementAndGet();
         this.listener.repartitioning(true);
-        Thread.ofVirtual().name("processhub-partitions").start(() -> awaitCalm(number));
+        Thread.ofVirtual().name("processhub-partitions").start(() -> awaitStable(number));
     }
 
-    private void awaitCalm(long number) {
+    private void awaitStable(long number) {
         try {
-            long end = System.nanoTime() + LONGEST.toNanos();
+            long end = System.nanoTime() + MAX_WAIT.toNanos();
             int calm = 0;
-            while (calm < CALM_LOOKS && this.latest.get() == number && System.nanoTime() - end < 0) {
-                Thread.sleep(BETWEEN_LOOKS);
+            while (calm < STABLE_POLLS && this.latest.get() == number && System.nanoTime() - end < 0) {
+                Thread.sleep(POLL_INTERVAL);
                 calm = this.hazelcast.getPartitionService().isLocalMemberSafe() ? calm + 1 : 0;
             }
             if (this.latest.get() == number) {

@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.StoredRow;
+import io.processhub.internal.protocol.DurableRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ final class BucketChange {
 
     private final List<ChildRecord> written = new ArrayList<>(1);
 
-    private final List<ChildRecord> forgotten = new ArrayList<>(0);
+    private final List<ChildRecord> deleted = new ArrayList<>(0);
 
     /** Compute the difference between two buckets, when it was not recorded. */
     static BucketChange between(RegistryBucket before, RegistryBucket after) {
@@ -35,16 +35,16 @@ final class BucketChange {
     void add(@Nullable ChildRecord before, @Nullable ChildRecord after) {
         if (after == null) {
             if (before != null) {
-                this.forgotten.add(before);
+                this.deleted.add(before);
             }
         }
-        else if (StoredRow.differs(before, after)) {
+        else if (DurableRecords.mustPersist(before, after)) {
             this.written.add(after);
         }
     }
 
     boolean isEmpty() {
-        return this.written.isEmpty() && this.forgotten.isEmpty();
+        return this.written.isEmpty() && this.deleted.isEmpty();
     }
 
     List<ChildRecord> written() {
@@ -52,8 +52,8 @@ final class BucketChange {
     }
 
     /** Return the deleted records, with their last values. */
-    List<ChildRecord> forgotten() {
-        return this.forgotten;
+    List<ChildRecord> deleted() {
+        return this.deleted;
     }
 
 }

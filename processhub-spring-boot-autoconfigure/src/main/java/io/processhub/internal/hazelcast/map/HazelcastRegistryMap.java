@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class HazelcastRegistryMap implements RegistryMap {
 
     /** The default timeout for a response. */
-    public static final Duration DEFAULT_TIME_LIMIT = Duration.ofSeconds(8);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(8);
 
     private final HazelcastInstance hazelcast;
 
@@ -42,7 +42,7 @@ public final class HazelcastRegistryMap implements RegistryMap {
     private final Duration timeLimit;
 
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId) {
-        this(hazelcast, hubId, DEFAULT_TIME_LIMIT);
+        this(hazelcast, hubId, DEFAULT_TIMEOUT);
     }
 
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
@@ -62,11 +62,11 @@ public final class HazelcastRegistryMap implements RegistryMap {
         for (int i = 0; i < commands.size(); i++) {
             positions.computeIfAbsent(RegistryBucket.of(commands.get(i).key()), (bucket) -> new ArrayList<>()).add(i);
         }
-        GatheredRows answer = new GatheredRows(commands.stream().map(RegistryCommand::key).toList(), positions.size(),
-                this.timeLimit);
+        BucketResponses answer = new BucketResponses(commands.stream().map(RegistryCommand::key).toList(),
+                positions.size(), this.timeLimit);
         try {
             IMap<?, ?> map = this.hazelcast.getMap(this.name);
-            RefusedWrites refused = RefusedWrites.of(this.hazelcast);
+            RejectedWriteRetry refused = RejectedWriteRetry.of(this.hazelcast);
             positions.forEach((bucket, at) -> refused.tryAgain(answer,
                     () -> MapOperations.submit(map, bucket,
                             new RegistryEntryProcessor(at.stream().map(commands::get).toList())),

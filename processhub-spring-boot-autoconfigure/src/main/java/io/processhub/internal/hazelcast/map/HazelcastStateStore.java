@@ -31,7 +31,7 @@ public final class HazelcastStateStore implements StateStore {
      * How long a batch without a response delays the next one. Hazelcast takes far too
      * long to notice a response that was lost with its connection.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(1);
 
     private final HazelcastInstance hazelcast;
 
@@ -46,7 +46,7 @@ public final class HazelcastStateStore implements StateStore {
     private final Map<Integer, StateQueue> queues = new ConcurrentHashMap<>();
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
-        this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIME_LIMIT);
+        this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT);
     }
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
@@ -75,7 +75,7 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     @Override
-    public CompletionStage<?> forget(ChildKey key, long epoch) {
+    public CompletionStage<?> delete(ChildKey key, long epoch) {
         return submit(new StateCommand.Forget(key, epoch), Optional::ofNullable);
     }
 
@@ -83,7 +83,7 @@ public final class HazelcastStateStore implements StateStore {
         CompletableFuture<T> answer = new CompletableFuture<>();
         try {
             StateQueue queue = queue(command.key());
-            RefusedWrites.of(this.hazelcast)
+            RejectedWriteRetry.of(this.hazelcast)
                 .tryAgain(answer, () -> queue.send(command).thenApply(reading),
                         (state, failure) -> pass(state, failure, answer));
         }
@@ -94,12 +94,13 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     private StateQueue queue(ChildKey child) {
-        return this.queues.computeIfAbsent(RegistryBucket.of(child), (bucket) -> new StateQueue(PATIENCE, this::apply));
+        return this.queues.computeIfAbsent(RegistryBucket.of(child),
+                (bucket) -> new StateQueue(BATCH_TIMEOUT, this::apply));
     }
 
     /** Execute a batch, with one timeout for all its commands. */
     private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands) {
-        Answer<Map<ChildKey, StoredState>> answer = new Answer<>(this.timeLimit);
+        TimedResponse<Map<ChildKey, StoredState>> answer = new TimedResponse<>(this.timeLimit);
         // Hazelcast keeps 8 KB buffers for each thread that serializes, until the thread
         // ends. Use a short-lived thread instead of the child's.
         Thread.startVirtualThread(
@@ -117,11 +118,11 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     /** Adds a message to the JDK's timeout exception, which has none. */
-    private static final class Answer<T> extends CompletableFuture<T> {
+    private static final class TimedResponse<T> extends CompletableFuture<T> {
 
         private final Duration timeLimit;
 
-        Answer(Duration timeLimit) {
+        TimedResponse(Duration timeLimit) {
             this.timeLimit = timeLimit;
             orTimeout(timeLimit.toNanos(), TimeUnit.NANOSECONDS);
         }

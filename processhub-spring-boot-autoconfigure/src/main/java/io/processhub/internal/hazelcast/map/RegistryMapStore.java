@@ -60,7 +60,7 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
             return;
         }
         try {
-            this.store.save(bucket, change.written(), change.forgotten());
+            this.store.save(bucket, change.written(), change.deleted());
         }
         catch (NotStoredException ex) {
             throw new StoreRefusal(String.valueOf(ex.getMessage()));

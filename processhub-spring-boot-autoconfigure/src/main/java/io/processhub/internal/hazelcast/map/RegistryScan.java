@@ -53,14 +53,14 @@ final class RegistryScan {
         for (int number = 0; number < RegistryBucket.COUNT; number++) {
             Member owner = partitions.getPartition(number).getOwner();
             if (self.equals(owner) || owner != null && others.contains(owner.getUuid().toString())) {
-                look(map, number, viewed.getOrDefault(number, List.of()));
+                scanBucket(map, number, viewed.getOrDefault(number, List.of()));
             }
         }
         return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired);
     }
 
     /** Compare one bucket. If it cannot be loaded, a later scan retries it. */
-    private void look(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
+    private void scanBucket(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
         try {
             RegistryBucket different = different(map, number, viewed);
             if (different != null) {
@@ -101,7 +101,7 @@ final class RegistryScan {
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isRemoved() && mapped.claims().isEmpty() && mapped.removedAt() < this.expiredBefore;
-        ChildRecord known = this.view.row(mapped.key());
+        ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
             this.newer.add(mapped);
         }

@@ -32,30 +32,30 @@ import org.slf4j.Logger;
  */
 public final class ShutdownFlush implements LifecycleListener, HazelcastInstanceAware {
 
-    public static final Duration PATIENCE = Duration.ofSeconds(10);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger log = EscapingLogger.of(ShutdownFlush.class);
 
-    private final Duration patience;
+    private final Duration timeout;
 
     private final Set<ChildKey> missing = new HashSet<>();
 
     private final List<Runnable> deferred = new ArrayList<>();
 
-    private volatile @Nullable Thread ending;
+    private volatile @Nullable Thread shutdownThread;
 
     private volatile @Nullable HazelcastInstance member;
 
-    private @Nullable Long takenLast;
+    private @Nullable Long lastSuccess;
 
     private String reason = "";
 
     /**
      * Create an instance for a member that is still running.
-     * @param patience how long to wait after the last successful write
+     * @param timeout how long to wait after the last successful write
      */
-    public ShutdownFlush(Duration patience) {
-        this.patience = patience;
+    public ShutdownFlush(Duration timeout) {
+        this.timeout = timeout;
     }
 
     @Override
@@ -66,7 +66,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     @Override
     public void stateChanged(LifecycleEvent event) {
         if (event.getState() == LifecycleState.SHUTTING_DOWN) {
-            this.ending = Thread.currentThread();
+            this.shutdownThread = Thread.currentThread();
         }
         else if (event.getState() == LifecycleState.SHUTDOWN) {
             this.deferred.forEach(Runnable::run);
@@ -77,7 +77,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
 
     /** Return whether the current thread is shutting the member down. */
     boolean isShuttingDown() {
-        return Thread.currentThread() == this.ending;
+        return Thread.currentThread() == this.shutdownThread;
     }
 
     /** Run an action on the current thread at the end of the shutdown. */
@@ -97,7 +97,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     /**
      * Return whether this member is shutting down and another member now owns the key.
      */
-    boolean areLeftToOthers(StateKey key) {
+    boolean hasNewOwner(StateKey key) {
         HazelcastInstance used = this.member;
         if (used == null || !isShuttingDown()) {
             return false;
@@ -118,7 +118,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
         }
         try {
             await(write);
-            this.takenLast = System.nanoTime();
+            this.lastSuccess = System.nanoTime();
             this.missing.removeAll(children);
         }
         catch (StoreRefusal ex) {
@@ -132,10 +132,10 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
 
     private long timeLeft() {
         long now = System.nanoTime();
-        if (this.takenLast == null) {
-            this.takenLast = now;
+        if (this.lastSuccess == null) {
+            this.lastSuccess = now;
         }
-        return this.takenLast + this.patience.toNanos() - now;
+        return this.lastSuccess + this.timeout.toNanos() - now;
     }
 
     private void await(Runnable write) {
@@ -150,7 +150,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
         }
         catch (TimeoutException ex) {
             task.cancel(true);
-            throw new StoreRefusal("no response within " + this.patience.toSeconds() + " s");
+            throw new StoreRefusal("no response within " + this.timeout.toSeconds() + " s");
         }
         catch (ExecutionException ex) {
             Throwable cause = (ex.getCause() != null) ? ex.getCause() : ex;

@@ -51,7 +51,7 @@ public final class StateEntryProcessor
             this.changes.put(child, after);
             entry.setValue(StateEntry.of(after));
         }
-        return (after == null) ? null : new StateEntry(command.answer(after));
+        return (after == null) ? null : new StateEntry(command.response(after));
     }
 
     /** Return {@code null} if nothing changed, because no backup is needed. */

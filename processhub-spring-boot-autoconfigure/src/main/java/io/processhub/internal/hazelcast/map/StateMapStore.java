@@ -38,15 +38,15 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
     private final DurableStates states;
 
-    private final ShutdownFlush last;
+    private final ShutdownFlush flush;
 
     /**
      * Create a map store.
-     * @param last controls the writes while the member shuts down
+     * @param flush controls the writes while the member shuts down
      */
-    public StateMapStore(DurableStates states, ShutdownFlush last) {
+    public StateMapStore(DurableStates states, ShutdownFlush flush) {
         this.states = states;
-        this.last = last;
+        this.flush = flush;
     }
 
     /**
@@ -95,21 +95,21 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     public void storeAll(Map<StateKey, StateEntry> entries) {
         Map<ChildKey, StoredState> kept = new HashMap<>();
         entries.forEach((key, entry) -> {
-            if (entry.state().bytes() != null && !this.last.areLeftToOthers(key)) {
+            if (entry.state().bytes() != null && !this.flush.hasNewOwner(key)) {
                 kept.put(key.child(), entry.state());
             }
         });
         if (kept.isEmpty()) {
             return;
         }
-        if (!this.last.isShuttingDown()) {
+        if (!this.flush.isShuttingDown()) {
             change(kept.keySet(), () -> this.states.save(kept));
             return;
         }
         // Hazelcast now passes one entry at a time. A transaction for each would make a
         // member with many children exceed the grace period of its platform.
         if (this.pending.isEmpty()) {
-            this.last.defer(this::savePending);
+            this.flush.defer(this::savePending);
         }
         this.pending.putAll(kept);
     }
@@ -153,7 +153,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     }
 
     private void change(Collection<ChildKey> children, Runnable change) {
-        this.last.write(children, () -> {
+        this.flush.write(children, () -> {
             try {
                 change.run();
             }
@@ -171,10 +171,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     @Override
     public void deleteAll(Collection<StateKey> keys) {
         List<ChildKey> children = keys.stream()
-            .filter((key) -> !this.last.areLeftToOthers(key))
+            .filter((key) -> !this.flush.hasNewOwner(key))
             .map(StateKey::child)
             .toList();
-        if (this.last.isShuttingDown()) {
+        if (this.flush.isShuttingDown()) {
             children.forEach(this.pending::remove);
         }
         if (!children.isEmpty()) {

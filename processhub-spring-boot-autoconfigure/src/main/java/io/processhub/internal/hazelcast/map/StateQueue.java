@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class StateQueue {
 
     /** Limits how long one batch occupies its partition. */
-    private static final int ENOUGH_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    private final Duration patience;
+    private final Duration batchTimeout;
 
     private final Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map;
 
@@ -40,12 +40,12 @@ final class StateQueue {
 
     /**
      * Create an empty queue.
-     * @param patience how long a batch without a response delays the next one
+     * @param batchTimeout how long a batch without a response delays the next one
      * @param map executes commands, at most one per child, and returns the responses by
      * child
      */
-    StateQueue(Duration patience, Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
-        this.patience = patience;
+    StateQueue(Duration batchTimeout, Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
+        this.batchTimeout = batchTimeout;
         this.map = map;
     }
 
@@ -73,7 +73,7 @@ final class StateQueue {
         Map<ChildKey, Call> batch = next();
         if (!batch.isEmpty()) {
             CompletableFuture<Void> turn = new CompletableFuture<>();
-            turn.completeOnTimeout(null, this.patience.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::sendNext);
+            turn.completeOnTimeout(null, this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::sendNext);
             send(batch.values()).whenComplete((done, failure) -> turn.complete(null));
         }
     }
@@ -83,7 +83,7 @@ final class StateQueue {
         int bytes = 0;
         synchronized (this.waiting) {
             Call call = this.waiting.peek();
-            while (call != null && bytes < ENOUGH_BYTES && !batch.containsKey(call.command().key())) {
+            while (call != null && bytes < MAX_BATCH_BYTES && !batch.containsKey(call.command().key())) {
                 batch.put(call.command().key(), this.waiting.remove());
                 bytes += call.command().size();
                 call = this.waiting.peek();

@@ -18,7 +18,7 @@ public sealed interface StateCommand {
     @Nullable StoredState apply(@Nullable StoredState current);
 
     /** Return the part of the resulting state that the sender needs. */
-    default StoredState answer(StoredState after) {
+    default StoredState response(StoredState after) {
         return after;
     }
 
@@ -54,7 +54,7 @@ public sealed interface StateCommand {
         }
 
         @Override
-        public StoredState answer(StoredState after) {
+        public StoredState response(StoredState after) {
             return new StoredState(after.startId(), after.epoch(), after.version(), null);
         }
 

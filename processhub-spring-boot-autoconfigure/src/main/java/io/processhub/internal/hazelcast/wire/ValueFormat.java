@@ -32,7 +32,7 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
      * Return the same format with a fast path for a value that most records have. That
      * value's bytes are precomputed, and all readers share one instance of it.
      */
-    ValueFormat<T> mostly(T usual) {
+    ValueFormat<T> withFastPath(T usual) {
         WireOutput written = new WireOutput();
         write(written, usual);
         byte[] bytes = written.toBytes();

@@ -44,7 +44,7 @@ final class ValueFormats {
             Map.entry(ChildKey.class, TEXT.as(ChildKey::value, ChildKey::new)),
             Map.entry(MemberId.class, TEXT.as(MemberId::value, SharedValues::memberId)),
             Map.entry(Json.class, TEXT.as(Json::text, Json::new)),
-            Map.entry(Object.class, TEXT.<Object>as(ValueFormats::json, Json::new).mostly(Json.NULL)));
+            Map.entry(Object.class, TEXT.<Object>as(ValueFormats::json, Json::new).withFastPath(Json.NULL)));
 
     private ValueFormats() {
     }
@@ -80,11 +80,12 @@ final class ValueFormats {
             case Class<?> known when KNOWN.containsKey(known) -> KNOWN.get(known);
             case Class<?> time when time == Duration.class -> RecordFormat.of(Time.class)
                 .as(Time::of, (read) -> ((Time) read).toDuration())
-                .mostly(ChildSpec.DEFAULT_SHUTDOWN);
-            case Class<?> place when place == Placement.class -> RecordFormat.of(place).mostly(Placement.ANYWHERE);
+                .withFastPath(ChildSpec.DEFAULT_SHUTDOWN);
+            case Class<?> place when place == Placement.class ->
+                RecordFormat.of(place).withFastPath(Placement.ANYWHERE);
             case Class<?> kind when kind.isRecord() -> RecordFormat.of(kind);
             case Class<?> choice when choice.isEnum() -> choice(choice);
-            case Class<?> family when family.isSealed() -> Kinds.of(family);
+            case Class<?> family when family.isSealed() -> TypeNumbers.of(family);
             case ParameterizedType generic -> collection((Class<?>) generic.getRawType(),
                     Arrays.stream(generic.getActualTypeArguments()).map(ValueFormats::of).toList());
             default -> throw new IllegalArgumentException(

@@ -9,7 +9,7 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 
 /**
  * Serializes records, and the implementations of sealed interfaces that have a number in
- * {@link Kinds}.
+ * {@link TypeNumbers}.
  */
 public final class Wire {
 
@@ -19,7 +19,7 @@ public final class Wire {
      */
     private static final int FORMAT = 2;
 
-    private static final int MOST_AT_ONCE = 1 << 20;
+    private static final int CHUNK_SIZE = 1 << 20;
 
     private static final ClassValue<ValueFormat<Object>> FORMATS = new ClassValue<>() {
 
@@ -78,7 +78,7 @@ public final class Wire {
      * the data.
      */
     private static byte[] bytes(DataInput in, int size) throws IOException {
-        byte[] bytes = new byte[Math.clamp(size, 0, MOST_AT_ONCE)];
+        byte[] bytes = new byte[Math.clamp(size, 0, CHUNK_SIZE)];
         in.readFully(bytes);
         while (bytes.length < size) {
             int start = bytes.length;

@@ -9,9 +9,9 @@
  * <ul>
  * <li>A record may gain fields at its end. Earlier versions skip them. A missing field is
  * read as {@code null} if it is nullable, otherwise as 0, {@code false} or empty.</li>
- * <li>New messages, commands and errors go at the end of their list in {@link Kinds}, and
- * new enum constants go last. A member ignores a message that it does not know, but
- * rejects a command or registry record that it cannot read.</li>
+ * <li>New messages, commands and errors go at the end of their list in
+ * {@link TypeNumbers}, and new enum constants go last. A member ignores a message that it
+ * does not know, but rejects a command or registry record that it cannot read.</li>
  * <li>Therefore, send new types and constants, and record fields that must not be lost,
  * only when all members support them. {@code MembershipView.protocol()} indicates
  * that.</li>

@@ -24,7 +24,7 @@ class DeliveryQueuesTest {
 
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
 
-    private final DeliveryQueues lanes = DeliveryQueues.to("node", (node, urgent, parcels) -> {
+    private final DeliveryQueues queues = DeliveryQueues.to("node", (node, urgent, parcels) -> {
         Sent delivery = new Sent(urgent, List.copyOf(parcels), new CompletableFuture<>());
         this.sent.add(delivery);
         return delivery.confirmation;
@@ -66,7 +66,7 @@ class DeliveryQueuesTest {
     void unacknowledgedDeliveryBlocksQueueOnlyUntilTimeout() {
         List<Message> votes = List.of(vote(1), vote(2), vote(3));
         send(votes.getFirst());
-        this.lanes.send(votes.stream().skip(1).map(Parcel::new).toList());
+        this.queues.send(votes.stream().skip(1).map(Parcel::new).toList());
         await().untilAsserted(() -> assertThat(this.sent).hasSize(2));
         assertThat(this.sent.getFirst().confirmation).isCompletedExceptionally();
         assertThat(this.sent.getLast().carries(votes.get(2))).isTrue();
@@ -104,7 +104,7 @@ class DeliveryQueuesTest {
     void unserializableMessageDoesNotBlockOthers() {
         Claim claim = new Claim(new MemberId("a"), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         ChildSpec unwritten = ChildSpec.of("k", "worker", new Object());
-        send(new Message.Rows(List.of(new ChildRecord(unwritten, 1, 1, List.of(claim), 1, 0))));
+        send(new Message.Records(List.of(new ChildRecord(unwritten, 1, 1, List.of(claim), 1, 0))));
         assertThat(this.sent).isEmpty();
         Message next = rows(1);
         send(next);
@@ -112,11 +112,11 @@ class DeliveryQueuesTest {
     }
 
     private void send(Message message) {
-        this.lanes.send(List.of(new Parcel(message)));
+        this.queues.send(List.of(new Parcel(message)));
     }
 
     private static Message rows(int number) {
-        return new Message.StartAnswer(number, Map.of(), List.of());
+        return new Message.StartResponse(number, Map.of(), List.of());
     }
 
     private static Message vote(int sequence) {

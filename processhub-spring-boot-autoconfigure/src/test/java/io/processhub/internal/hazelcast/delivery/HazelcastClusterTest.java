@@ -16,10 +16,10 @@ import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.version.MemberVersion;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
-import io.processhub.internal.hazelcast.Members;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.support.HazelcastMembers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,7 +38,7 @@ class HazelcastClusterTest {
     /** The protocol version advertised by members that start from now on. */
     private int protocol = Message.PROTOCOL;
 
-    private final Members members = new Members(2, (config) -> {
+    private final HazelcastMembers members = new HazelcastMembers(2, (config) -> {
         config.getMemberAttributeConfig().setAttribute(HazelcastCluster.PROTOCOL, String.valueOf(this.protocol));
         return config;
     });
@@ -50,14 +50,14 @@ class HazelcastClusterTest {
 
     @Test
     void listenerImmediatelyReceivesNodesOldestFirst() {
-        Heard listener = open(this.members.get(1), "hub");
+        RecordingClusterListener listener = open(this.members.get(1), "hub");
         assertThat(listener.self()).isEqualTo(id(this.members.get(1)));
         assertThat(listener.nodes()).containsExactly(id(this.members.get(0)), id(this.members.get(1)));
     }
 
     @Test
     void joiningNodesAreAppendedAndDepartedNodesRemoved() {
-        Heard listener = open(this.members.get(1), "hub");
+        RecordingClusterListener listener = open(this.members.get(1), "hub");
         HazelcastInstance third = this.members.start();
         await().atMost(SOON).untilAsserted(() -> assertThat(listener.nodes()).last().isEqualTo(id(third)));
         assertThat(listener.nodes()).hasSize(3);
@@ -68,7 +68,7 @@ class HazelcastClusterTest {
 
     @Test
     void protocolIsLowestVersionInCluster() {
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
         this.protocol = Message.PROTOCOL + 1;
         this.members.start();
@@ -86,7 +86,7 @@ class HazelcastClusterTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void differentHazelcastVersionJoinsAndIsLogged(CapturedOutput output) {
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         MemberVersion here = this.members.get(0).getCluster().getLocalMember().getVersion();
         MemberVersion later = MemberVersion.of(here.getMajor(), here.getMinor(), here.getPatch() + 1);
         System.setProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION, later.toString());
@@ -103,22 +103,22 @@ class HazelcastClusterTest {
 
     @Test
     void messagesOfOneSenderArriveInTheirOrder() {
-        Heard listener = open(this.members.get(1), "hub");
+        RecordingClusterListener listener = open(this.members.get(1), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         int count = 20_000;
         for (int i = 0; i < count; i++) {
-            sender.send(id(this.members.get(1)), answer(i));
+            sender.send(id(this.members.get(1)), numberedMessage(i));
         }
         await().atMost(SOON).until(() -> listener.messages.size() == count);
         for (int i = 0; i < count; i++) {
-            assertThat(listener.messages.get(i)).isEqualTo(answer(i));
+            assertThat(listener.messages.get(i)).isEqualTo(numberedMessage(i));
         }
     }
 
     @Test
     void aVoteArrivesWhileTheReceiverIsBusyWithSomethingElse() {
         CompletableFuture<Boolean> release = new CompletableFuture<>();
-        Heard listener = new Heard() {
+        RecordingClusterListener listener = new RecordingClusterListener() {
 
             @Override
             public void received(Message message) {
@@ -132,26 +132,27 @@ class HazelcastClusterTest {
         new HazelcastCluster(this.members.get(1), "hub").open(listener);
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         Message vote = new VotingMessage.GrantWithdrawal(new MemberId("member"), 1, Map.of());
-        sender.send(id(this.members.get(1)), answer(1));
+        sender.send(id(this.members.get(1)), numberedMessage(1));
         sender.send(id(this.members.get(1)), vote);
         await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(vote));
         release.complete(true);
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(vote, answer(1)));
+        await().atMost(SOON)
+            .untilAsserted(() -> assertThat(listener.messages).containsExactly(vote, numberedMessage(1)));
     }
 
     @Test
     void messagesToThisNodeArriveToo() {
         HazelcastInstance member = this.members.get(0);
-        Heard listener = new Heard();
+        RecordingClusterListener listener = new RecordingClusterListener();
         HazelcastCluster cluster = new HazelcastCluster(member, "hub");
         cluster.open(listener);
-        cluster.send(id(member), answer(1));
-        assertThat(listener.messages).containsExactly(answer(1));
+        cluster.send(id(member), numberedMessage(1));
+        assertThat(listener.messages).containsExactly(numberedMessage(1));
     }
 
     @Test
     void aLargeMessageArrivesWhole() {
-        Heard listener = open(this.members.get(1), "hub");
+        RecordingClusterListener listener = open(this.members.get(1), "hub");
         List<ChildSpec> specs = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
             specs.add(ChildSpec.of("child-" + i, "type", null).metadata("tenant", "acme"));
@@ -165,14 +166,14 @@ class HazelcastClusterTest {
     void messagesToDepartedNodeAreDropped() {
         HazelcastInstance gone = this.members.get(1);
         String node = id(gone);
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
-        sender.send(node, answer(1));
+        sender.send(node, numberedMessage(1));
         gone.getLifecycleService().terminate();
-        sender.send(node, answer(2));
+        sender.send(node, numberedMessage(2));
         await().atMost(SOON).until(() -> listener.nodes().size() == 1);
-        sender.send(node, answer(3));
-        sender.send("no node at all", answer(4));
+        sender.send(node, numberedMessage(3));
+        sender.send("no node at all", numberedMessage(4));
         assertThat(listener.messages).isEmpty();
     }
 
@@ -181,7 +182,7 @@ class HazelcastClusterTest {
         HazelcastInstance old = this.members.get(1);
         CompletableFuture<Message> taken = new CompletableFuture<>();
         CompletableFuture<Boolean> release = new CompletableFuture<>();
-        new HazelcastCluster(old, "hub").open(new Heard() {
+        new HazelcastCluster(old, "hub").open(new RecordingClusterListener() {
 
             @Override
             public void received(Message message) {
@@ -191,17 +192,17 @@ class HazelcastClusterTest {
 
         });
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
-        sender.send(id(old), answer(1));
-        assertThat(taken.get(30, TimeUnit.SECONDS)).isEqualTo(answer(1));
+        sender.send(id(old), numberedMessage(1));
+        assertThat(taken.get(30, TimeUnit.SECONDS)).isEqualTo(numberedMessage(1));
         InetSocketAddress address = old.getCluster().getLocalMember().getSocketAddress();
         old.getLifecycleService().terminate();
-        Heard listener = new Heard();
-        this.members.hearFromTheStart(Delivery.address("hub"), listener);
+        RecordingClusterListener listener = new RecordingClusterListener();
+        this.members.addListenerBeforeJoin(Delivery.address("hub"), listener);
         HazelcastInstance successor = this.members.start();
         assertThat(successor.getCluster().getLocalMember().getSocketAddress()).isEqualTo(address);
         await().atMost(SOON).until(sender::isIdle);
-        sender.send(id(successor), answer(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(answer(2)));
+        sender.send(id(successor), numberedMessage(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(2)));
         release.complete(true);
         assertThat(listener.messages).hasSize(1);
     }
@@ -209,24 +210,24 @@ class HazelcastClusterTest {
     @Test
     void messagesToAHubThatDoesNotRunThereAreDroppedAndLaterOnesArrive() {
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
-        sender.send(id(this.members.get(1)), answer(1));
-        Heard other = open(this.members.get(1), "other hub");
-        new HazelcastCluster(this.members.get(0), "other hub").send(id(this.members.get(1)), answer(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(other.messages).containsExactly(answer(2)));
-        Heard listener = open(this.members.get(1), "hub");
-        sender.send(id(this.members.get(1)), answer(3));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(answer(3)));
+        sender.send(id(this.members.get(1)), numberedMessage(1));
+        RecordingClusterListener other = open(this.members.get(1), "other hub");
+        new HazelcastCluster(this.members.get(0), "other hub").send(id(this.members.get(1)), numberedMessage(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(other.messages).containsExactly(numberedMessage(2)));
+        RecordingClusterListener listener = open(this.members.get(1), "hub");
+        sender.send(id(this.members.get(1)), numberedMessage(3));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(3)));
     }
 
     @Test
     void senderIsNotifiedOfUndeliverableMessage() {
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
-        sender.send(id(this.members.get(1)), answer(1));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.undelivered).containsExactly(answer(1)));
+        sender.send(id(this.members.get(1)), numberedMessage(1));
+        await().atMost(SOON).untilAsserted(() -> assertThat(listener.undelivered).containsExactly(numberedMessage(1)));
         assertThat(listener.absent).containsExactly(id(this.members.get(1)));
-        sender.send("no node at all", answer(2));
-        assertThat(listener.undelivered).containsExactly(answer(1), answer(2));
+        sender.send("no node at all", numberedMessage(2));
+        assertThat(listener.undelivered).containsExactly(numberedMessage(1), numberedMessage(2));
         assertThat(listener.absent).hasSize(1);
     }
 
@@ -240,15 +241,15 @@ class HazelcastClusterTest {
 
     @Test
     void closedClusterNotifiesNoListener() {
-        Heard listener = new Heard();
+        RecordingClusterListener listener = new RecordingClusterListener();
         HazelcastCluster cluster = new HazelcastCluster(this.members.get(0), "hub");
         cluster.open(listener);
         cluster.close();
         HazelcastCluster sender = new HazelcastCluster(this.members.get(1), "hub");
-        sender.send(id(this.members.get(0)), answer(1));
-        Heard next = open(this.members.get(0), "hub");
-        sender.send(id(this.members.get(0)), answer(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(next.messages).last().isEqualTo(answer(2)));
+        sender.send(id(this.members.get(0)), numberedMessage(1));
+        RecordingClusterListener next = open(this.members.get(0), "hub");
+        sender.send(id(this.members.get(0)), numberedMessage(2));
+        await().atMost(SOON).untilAsserted(() -> assertThat(next.messages).last().isEqualTo(numberedMessage(2)));
         this.members.get(0).getLifecycleService().terminate();
         cluster.close();
         assertThat(listener.messages).isEmpty();
@@ -257,14 +258,14 @@ class HazelcastClusterTest {
 
     @Test
     void instanceShutdownIsReportedOnce() {
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         this.members.get(0).getLifecycleService().terminate();
         assertThat(listener.ends).containsExactly("Hazelcast has shut down");
     }
 
     @Test
     void failedMergeIsReportedAsShutdown() {
-        Heard listener = open(this.members.get(0), "hub");
+        RecordingClusterListener listener = open(this.members.get(0), "hub");
         ((HazelcastInstanceProxy) this.members.get(0)).getOriginal()
             .getLifecycleService()
             .fireLifecycleEvent(LifecycleEvent.LifecycleState.MERGE_FAILED);
@@ -279,14 +280,14 @@ class HazelcastClusterTest {
             .isEqualTo("127.0.0.1:" + this.members.settings.port());
     }
 
-    private static Heard open(HazelcastInstance member, String hubId) {
-        Heard listener = new Heard();
+    private static RecordingClusterListener open(HazelcastInstance member, String hubId) {
+        RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(member, hubId).open(listener);
         return listener;
     }
 
-    private static Message answer(int number) {
-        return (number % 2 == 0) ? new Message.StartAnswer(number, Map.of(), List.of())
+    private static Message numberedMessage(int number) {
+        return (number % 2 == 0) ? new Message.StartResponse(number, Map.of(), List.of())
                 : new Message.Goodbye(new MemberId("member-" + number));
     }
 

@@ -20,7 +20,7 @@ class BucketChangeTest {
         RegistryBucket after = RegistryBucket.stored(List.of(row("a", 2, 1), row("b", 2, 2), row("c", 1, 1)));
         BucketChange change = BucketChange.between(before, after);
         assertThat(change.written()).containsExactly(row("b", 2, 2), row("c", 1, 1));
-        assertThat(change.forgotten()).containsExactly(row("d", 1, 1));
+        assertThat(change.deleted()).containsExactly(row("d", 1, 1));
         assertThat(BucketChange.between(after, after).isEmpty()).isTrue();
     }
 

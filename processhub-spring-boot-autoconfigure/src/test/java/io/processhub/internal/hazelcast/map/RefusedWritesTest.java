@@ -17,9 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class RefusedWritesTest {
 
-    private final Throwable refusal = new SplitBrainProtectionException("too few");
+    private final Throwable rejection = new SplitBrainProtectionException("too few");
 
-    private final Queue<CompletionStage<String>> answers = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletionStage<String>> responses = new ConcurrentLinkedQueue<>();
 
     private final CompletableFuture<String> waiting = new CompletableFuture<>();
 
@@ -27,54 +27,54 @@ class RefusedWritesTest {
 
     @Test
     void rejectedWriteIsRetriedUntilItSucceeds() throws Exception {
-        this.answers.add(CompletableFuture.failedStage(this.refusal));
-        this.answers.add(CompletableFuture.failedStage(this.refusal));
-        this.answers.add(CompletableFuture.completedStage("written"));
+        this.responses.add(CompletableFuture.failedStage(this.rejection));
+        this.responses.add(CompletableFuture.failedStage(this.rejection));
+        this.responses.add(CompletableFuture.completedStage("written"));
         write(Duration.ofMinutes(1));
         assertThat(this.results.poll(30, TimeUnit.SECONDS)).isEqualTo("written");
-        assertThat(this.answers).isEmpty();
+        assertThat(this.responses).isEmpty();
         assertThat(this.results).isEmpty();
     }
 
     @Test
     void rejectedWriteFailsAfterTimeout() throws Exception {
-        this.answers.add(CompletableFuture.failedStage(this.refusal));
+        this.responses.add(CompletableFuture.failedStage(this.rejection));
         write(Duration.ZERO);
-        assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(this.refusal);
+        assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(this.rejection);
     }
 
     @Test
     void writeIsNotRetriedAfterCallerCancels() throws Exception {
         this.waiting.cancel(false);
-        this.answers.add(CompletableFuture.failedStage(this.refusal));
+        this.responses.add(CompletableFuture.failedStage(this.rejection));
         write(Duration.ofMinutes(1));
-        assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(this.refusal);
+        assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(this.rejection);
     }
 
     @Test
     void otherFailuresAreNotRetriedBecauseWriteMayHaveBeenApplied() throws Exception {
         Throwable failure = new IllegalStateException("connection lost");
-        this.answers.add(CompletableFuture.failedStage(failure));
+        this.responses.add(CompletableFuture.failedStage(failure));
         write(Duration.ofMinutes(1));
         assertThat(this.results.poll(30, TimeUnit.SECONDS)).isSameAs(failure);
     }
 
     @Test
     void writeFailsIfMapBecomesUnavailableBeforeRetry() throws Exception {
-        this.answers.add(CompletableFuture.failedStage(this.refusal));
+        this.responses.add(CompletableFuture.failedStage(this.rejection));
         write(Duration.ofMinutes(1));
         assertThat(this.results.poll(30, TimeUnit.SECONDS)).isInstanceOf(IllegalStateException.class);
     }
 
     private void write(Duration timeout) {
         Supplier<CompletionStage<String>> map = () -> {
-            CompletionStage<String> answer = this.answers.poll();
+            CompletionStage<String> answer = this.responses.poll();
             if (answer == null) {
                 throw new IllegalStateException("not active");
             }
             return answer;
         };
-        new RefusedWrites(() -> timeout).tryAgain(this.waiting, map,
+        new RejectedWriteRetry(() -> timeout).tryAgain(this.waiting, map,
                 (answer, failure) -> this.results.add((answer != null) ? answer : failure));
     }
 

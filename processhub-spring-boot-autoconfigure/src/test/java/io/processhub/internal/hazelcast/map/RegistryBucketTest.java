@@ -10,8 +10,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
-import io.processhub.Seeds;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

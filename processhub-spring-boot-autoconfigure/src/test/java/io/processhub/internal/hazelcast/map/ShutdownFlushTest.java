@@ -24,15 +24,15 @@ class ShutdownFlushTest {
 
     private final List<Set<ChildKey>> transactions = new CopyOnWriteArrayList<>();
 
-    private final ShutdownFlush last = new ShutdownFlush(Duration.ofMinutes(1));
+    private final ShutdownFlush flush = new ShutdownFlush(Duration.ofMinutes(1));
 
-    private final StateMapStore store = new StateMapStore(new Database(), this.last);
+    private final StateMapStore store = new StateMapStore(new Database(), this.flush);
 
     private void shutDown(List<String> children, int stateSize) {
-        this.last.stateChanged(new LifecycleEvent(LifecycleState.SHUTTING_DOWN));
+        this.flush.stateChanged(new LifecycleEvent(LifecycleState.SHUTTING_DOWN));
         children.forEach((child) -> this.store.store(new StateKey(ChildKey.of(child)),
                 new StateEntry(new StoredState(1, 1, 1, new byte[stateSize]))));
-        this.last.stateChanged(new LifecycleEvent(LifecycleState.SHUTDOWN));
+        this.flush.stateChanged(new LifecycleEvent(LifecycleState.SHUTDOWN));
     }
 
     private static List<String> children(int count) {

@@ -22,7 +22,7 @@ class StateQueueTest {
 
     private final List<List<StateCommand>> batches = new CopyOnWriteArrayList<>();
 
-    private final List<CompletableFuture<Map<ChildKey, StoredState>>> answers = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<Map<ChildKey, StoredState>>> responses = new CopyOnWriteArrayList<>();
 
     private final StateQueue queue = queue(Duration.ofMinutes(1));
 
@@ -30,7 +30,7 @@ class StateQueueTest {
         return new StateQueue(timeout, (commands) -> {
             this.batches.add(commands);
             CompletableFuture<Map<ChildKey, StoredState>> answer = new CompletableFuture<>();
-            this.answers.add(answer);
+            this.responses.add(answer);
             return answer;
         });
     }
@@ -43,10 +43,10 @@ class StateQueueTest {
         return save(child, 10);
     }
 
-    private void answer(int batch) {
+    private void respond(int batch) {
         Map<ChildKey, StoredState> states = new HashMap<>();
         this.batches.get(batch).forEach((command) -> states.put(command.key(), command.apply(null)));
-        this.answers.get(batch).complete(states);
+        this.responses.get(batch).complete(states);
     }
 
     @Test
@@ -55,11 +55,11 @@ class StateQueueTest {
         CompletableFuture<StoredState> second = this.queue.send(save("b"));
         CompletableFuture<StoredState> third = this.queue.send(save("c"));
         assertThat(this.batches).hasSize(1);
-        answer(0);
+        respond(0);
         assertThat(first).isCompleted();
         assertThat(second).isNotDone();
         assertThat(this.batches.stream().map(List::size)).containsExactly(1, 2);
-        answer(1);
+        respond(1);
         assertThat(second).isCompleted();
         assertThat(third).isCompleted();
         this.queue.send(save("d"));
@@ -72,11 +72,11 @@ class StateQueueTest {
         CompletableFuture<StoredState> first = shortTimeout.send(save("a"));
         CompletableFuture<StoredState> second = shortTimeout.send(save("b"));
         assertThat(this.batches.getFirst()).hasSize(1);
-        await().until(() -> this.answers.size() == 2);
-        answer(1);
+        await().until(() -> this.responses.size() == 2);
+        respond(1);
         await().until(second::isDone);
         assertThat(first).isNotDone();
-        answer(0);
+        respond(0);
         assertThat(first).isCompleted();
         assertThat(this.batches).hasSize(2);
     }
@@ -87,11 +87,11 @@ class StateQueueTest {
         StateCommand forget = new StateCommand.Forget(ChildKey.of("b"), 1);
         CompletableFuture<StoredState> saved = this.queue.send(save("b"));
         CompletableFuture<StoredState> forgotten = this.queue.send(forget);
-        answer(0);
-        answer(1);
+        respond(0);
+        respond(1);
         assertThat(saved.join()).isNotNull();
         assertThat(this.batches.getLast()).containsExactly(forget);
-        answer(2);
+        respond(2);
         assertThat(forgotten.join()).isNull();
     }
 
@@ -101,9 +101,9 @@ class StateQueueTest {
         for (int i = 0; i < 6; i++) {
             this.queue.send(save("large-" + i, 100_000));
         }
-        answer(0);
-        answer(1);
-        answer(2);
+        respond(0);
+        respond(1);
+        respond(2);
         assertThat(this.batches.stream().map(List::size)).containsExactly(1, 3, 3);
     }
 
@@ -112,11 +112,11 @@ class StateQueueTest {
         this.queue.send(save("a"));
         CompletableFuture<StoredState> good = this.queue.send(save("good"));
         CompletableFuture<StoredState> bad = this.queue.send(save("bad"));
-        answer(0);
-        this.answers.get(1).completeExceptionally(new IllegalStateException("one of them"));
+        respond(0);
+        this.responses.get(1).completeExceptionally(new IllegalStateException("one of them"));
         assertThat(this.batches.stream().map(List::size)).containsExactly(1, 2, 1, 1);
-        answer(2);
-        this.answers.get(3).completeExceptionally(new IllegalStateException("bad"));
+        respond(2);
+        this.responses.get(3).completeExceptionally(new IllegalStateException("bad"));
         assertThat(good).isCompleted();
         assertThat(bad).isCompletedExceptionally();
     }

@@ -32,6 +32,7 @@ class GoldenBytesTest {
 
     /**
      * One line of the sample file.
+     *
      * @param type the name of the serialized record
      * @param bytes the serialized form, in Base64
      * @param value the expected value, as returned by {@link WireSamples#tree}
@@ -59,7 +60,7 @@ class GoldenBytesTest {
             Class<?> type = RECORDS.get(sample.type());
             assertThat(type).as("%s, which was removed or renamed", sample.type()).isNotNull();
             Object read = WireSamples.tree(WireSamples.read(type, Base64.getDecoder().decode(sample.bytes())));
-            assertThat(WireSamples.isStill(sample.value(), read)).as("%s%nis read as%n%s", sample.value(), read)
+            assertThat(WireSamples.matches(sample.value(), read)).as("%s%nis read as%n%s", sample.value(), read)
                 .isTrue();
         });
     }

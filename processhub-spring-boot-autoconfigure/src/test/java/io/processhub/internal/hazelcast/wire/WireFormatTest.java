@@ -9,13 +9,13 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
-import io.processhub.LongRun;
 import io.processhub.MemberId;
 import io.processhub.Placement;
 import io.processhub.Role;
-import io.processhub.Seeds;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.support.LongRun;
+import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,11 +34,11 @@ class WireFormatTest {
     }
 
     /** A record as the current version declares it. */
-    private record Today(String name, Text part) {
+    private record CurrentRecord(String name, Text part) {
     }
 
     /** The same record as a later version declares it. */
-    private record Tomorrow(String name, MoreText part, int count, boolean flag, String text, @Nullable String note,
+    private record LaterRecord(String name, MoreText part, int count, boolean flag, String text, @Nullable String note,
             List<Long> numbers, Map<String, Long> byName, Placement placement, @Nullable Text more) {
     }
 
@@ -47,7 +47,7 @@ class WireFormatTest {
 
     @Test
     void everyTypeSurvivesRoundTrip() {
-        Seeds.play(5, (seed) -> {
+        Seeds.run(5, (seed) -> {
             WireSamples samples = new WireSamples(seed, false);
             for (int i = 0; i < LongRun.size(10, 50); i++) {
                 for (Class<?> kind : WireSamples.kinds()) {
@@ -61,16 +61,17 @@ class WireFormatTest {
 
     @Test
     void aMemberSkipsFieldsThatItDoesNotKnow() {
-        Tomorrow later = new Tomorrow("a", new MoreText("b", 7), 1, true, "c", "d", List.of(1L), Map.of("e", 2L),
+        LaterRecord later = new LaterRecord("a", new MoreText("b", 7), 1, true, "c", "d", List.of(1L), Map.of("e", 2L),
                 Placement.ANYWHERE, new Text("f"));
-        assertThat(Wire.value(Today.class, Wire.bytes(Tomorrow.class, later))).isEqualTo(new Today("a", new Text("b")));
+        assertThat(Wire.value(CurrentRecord.class, Wire.bytes(LaterRecord.class, later)))
+            .isEqualTo(new CurrentRecord("a", new Text("b")));
     }
 
     @Test
     void fieldsThatAnEarlierVersionDoesNotSendAreEmpty() {
-        Today earlier = new Today("a", new Text("b"));
-        assertThat(Wire.value(Tomorrow.class, Wire.bytes(Today.class, earlier))).isEqualTo(new Tomorrow("a",
-                new MoreText("b", 0), 0, false, "", null, List.of(), Map.of(), Placement.ANYWHERE, null));
+        CurrentRecord earlier = new CurrentRecord("a", new Text("b"));
+        assertThat(Wire.value(LaterRecord.class, Wire.bytes(CurrentRecord.class, earlier))).isEqualTo(new LaterRecord(
+                "a", new MoreText("b", 0), 0, false, "", null, List.of(), Map.of(), Placement.ANYWHERE, null));
     }
 
     @Test
@@ -88,10 +89,10 @@ class WireFormatTest {
     void sizeLargerThanRemainingInputIsRejected() {
         byte[] list = { 12, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
         assertThatExceptionOfType(HazelcastSerializationException.class)
-            .isThrownBy(() -> Wire.value(Message.Rows.class, list))
+            .isThrownBy(() -> Wire.value(Message.Records.class, list))
             .withMessageContaining("expected: at most 2");
         assertThatExceptionOfType(HazelcastSerializationException.class)
-            .isThrownBy(() -> Wire.value(Message.Rows.class, new byte[] { 120, 0 }))
+            .isThrownBy(() -> Wire.value(Message.Records.class, new byte[] { 120, 0 }))
             .withMessageContaining("size 119 (expected: at most 1)");
     }
 

@@ -237,16 +237,16 @@ final class WireSamples {
      * Return whether the value read matches the stored value, ignoring fields added
      * since.
      */
-    static boolean isStill(Object written, Object read) {
+    static boolean matches(Object written, Object read) {
         if (written instanceof Map<?, ?> before && read instanceof Map<?, ?> after) {
             return (before.containsKey("") || before.size() == after.size()) && before.entrySet()
                 .stream()
                 .allMatch((part) -> after.containsKey(part.getKey())
-                        && isStill(part.getValue(), after.get(part.getKey())));
+                        && matches(part.getValue(), after.get(part.getKey())));
         }
         if (written instanceof List<?> before && read instanceof List<?> after) {
             return before.size() == after.size()
-                    && IntStream.range(0, before.size()).allMatch((i) -> isStill(before.get(i), after.get(i)));
+                    && IntStream.range(0, before.size()).allMatch((i) -> matches(before.get(i), after.get(i)));
         }
         return written.equals(read);
     }

@@ -1,0 +1,54 @@
+package io.processhub.distribution;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+import io.processhub.Member;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks how many more children each member may own. */
+final class MemberCapacity {
+
+    private final Map<Member, Integer> limits = new HashMap<>();
+
+    private final Map<Member, Integer> remaining = new HashMap<>();
+
+    /** Give each member a capacity that is proportional to its weight. */
+    MemberCapacity(List<Member> members, int children, int copies, double epsilon) {
+        double weights = members.stream().mapToDouble(Member::weight).sum();
+        int wanted = Math.min(copies, members.size());
+        for (Member member : members) {
+            double share = (double) children * wanted * member.weight() / weights;
+            this.limits.put(member, (int) Math.max(Math.floor((1 + epsilon) * share), Math.ceil(share)));
+        }
+        this.remaining.putAll(this.limits);
+    }
+
+    boolean hasCapacity(Member member) {
+        return this.remaining.getOrDefault(member, 0) > 0;
+    }
+
+    /**
+     * Return the matching member with the largest fraction of spare capacity, or {@code
+     * null} if none has capacity left.
+     */
+    @Nullable Member leastLoaded(Predicate<Member> some) {
+        return this.remaining.keySet()
+            .stream()
+            .filter((member) -> hasCapacity(member) && some.test(member))
+            .max(Comparator.comparingDouble(this::part).thenComparing(Member::id))
+            .orElse(null);
+    }
+
+    private double part(Member member) {
+        return (double) this.remaining.getOrDefault(member, 0) / this.limits.getOrDefault(member, 1);
+    }
+
+    void take(Member member) {
+        this.remaining.merge(member, -1, Integer::sum);
+    }
+
+}

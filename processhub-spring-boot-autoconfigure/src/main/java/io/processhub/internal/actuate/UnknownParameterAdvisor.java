@@ -1,0 +1,67 @@
+package io.processhub.internal.actuate;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.processhub.internal.runtime.Suggestion;
+
+import org.springframework.boot.actuate.endpoint.EndpointId;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.invoke.OperationInvoker;
+import org.springframework.boot.actuate.endpoint.invoke.OperationInvokerAdvisor;
+import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
+import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
+
+/**
+ * Rejects endpoint requests that have unknown parameters. Actuator ignores them, so a
+ * misspelled filter would silently match everything.
+ */
+public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
+
+    /** The parameters that each part and action accepts. */
+    private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
+            Map.entry("ring", Set.of()), Map.entry("child", Set.of("id")),
+            Map.entry("children", Set.of("tag", "member", "state", "limit", "after")),
+            Map.entry("moves", Set.of("id", "member", "limit")),
+            Map.entry("plan", Set.of("join", "leave", "member", "weight", "limit", "after")),
+            Map.entry("start", Set.of("id", "type", "args", "tags")), Map.entry("stop", Set.of("id")),
+            Map.entry("restart", Set.of("id")), Map.entry("move", Set.of("id", "member")),
+            Map.entry("cordon", Set.of("member")), Map.entry("uncordon", Set.of("member")),
+            Map.entry("drain", Set.of("member")), Map.entry("weight", Set.of("member", "weight")),
+            Map.entry("rebalance", Set.of()), Map.entry("reset-cluster-size", Set.of("members", "force")));
+
+    private static final EndpointId ENDPOINT = EndpointId.of("processhub");
+
+    @Override
+    public OperationInvoker apply(EndpointId endpoint, OperationType type, OperationParameters parameters,
+            OperationInvoker invoker) {
+        if (!endpoint.equals(ENDPOINT)) {
+            return invoker;
+        }
+        List<String> selectors = parameters.stream()
+            .map(OperationParameter::getName)
+            .filter(Set.of("hub", "part", "operation")::contains)
+            .toList();
+        return (context) -> {
+            Map<String, Object> given = context.getArguments();
+            Object path = given.getOrDefault("part", given.getOrDefault("operation", ""));
+            Set<String> known = BY_PATH.getOrDefault(path.toString(), Set.of());
+            Set<String> unknown = new TreeSet<>(given.keySet());
+            unknown.removeAll(known);
+            selectors.forEach(unknown::remove);
+            // The endpoint itself reports an unknown part or action.
+            return (unknown.isEmpty() || !path.equals("") && !BY_PATH.containsKey(path.toString()))
+                    ? invoker.invoke(context) : EndpointResponses.of(0, () -> reject(unknown.iterator().next(), known));
+        };
+    }
+
+    private static Object reject(String name, Set<String> known) {
+        throw new IllegalArgumentException(name + ": unknown parameter (expected: "
+                + (known.isEmpty() ? "none" : known.stream().sorted().collect(Collectors.joining(", "))) + ")"
+                + Suggestion.didYouMean(name, known));
+    }
+
+}

@@ -1,0 +1,166 @@
+package io.processhub.internal.autoconfigure;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+import com.hazelcast.config.Config;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastDiscovery;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties.Join.Mode;
+import io.processhub.internal.autoconfigure.properties.MemberAddress;
+import io.processhub.internal.autoconfigure.properties.PropertyValidation;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.HostAddress;
+import io.processhub.internal.runtime.MemberDirectory;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.ObjectProvider;
+
+/**
+ * Determines where a member that ProcessHub starts listens, and how it finds the other
+ * members.
+ */
+final class JoinConfigurer {
+
+    /** The bind address that lets Spring Cloud choose a network interface. */
+    static final String FIRST_NON_LOOPBACK = "first-non-loopback";
+
+    private static final Logger log = EscapingLogger.of(JoinConfigurer.class);
+
+    private static final String PREFIX = "processhub.cluster";
+
+    private static final String NEEDS_COMMONS = "there is no bean of type %s (expected: Spring Cloud Commons present and"
+            + " enabled, or a different value)";
+
+    private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration REGISTRIES_WAIT = Duration.ofMinutes(2);
+
+    private final ClusterProperties properties;
+
+    private final Supplier<String> applicationName;
+
+    private final ObjectProvider<MemberDirectory> directory;
+
+    private final ObjectProvider<HostAddress> host;
+
+    JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
+            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
+        this.properties = properties;
+        this.applicationName = applicationName;
+        this.directory = directory;
+        this.host = host;
+    }
+
+    /** Create the member's configuration. The caller may modify it. */
+    Config config() {
+        Mode mode = mode();
+        String address = bindAddress(mode);
+        HazelcastSettings settings = PropertyValidation.under(PREFIX,
+                () -> this.properties.toSettings(this.applicationName, toJoin(mode), address));
+        Config config = HazelcastConfigs.of(settings);
+        return switch (mode) {
+            case AUTO -> {
+                logPortRange(settings);
+                yield config;
+            }
+            case SINGLE, TCP -> config;
+            case DISCOVERY_CLIENT -> discover(config, address);
+            case KUBERNETES ->
+                HazelcastDiscovery.inKubernetes(this.properties.join().kubernetes(), this.properties.port(), config);
+        };
+    }
+
+    /**
+     * Return how long to wait for the other members. With its defaults, Eureka takes up
+     * to a minute to list a new instance, because its server and its clients each refresh
+     * every 30 s.
+     */
+    Duration maxWait() {
+        Duration set = this.properties.join().maxWait();
+        return (set != null) ? set : (mode() == Mode.DISCOVERY_CLIENT) ? REGISTRIES_WAIT : USUAL_WAIT;
+    }
+
+    /** Return the configured mode, with {@code auto} resolved where possible. */
+    private Mode mode() {
+        ClusterProperties.Join join = this.properties.join();
+        if (join.mode() != Mode.AUTO) {
+            return join.mode();
+        }
+        if (!join.members().isEmpty()) {
+            return Mode.TCP;
+        }
+        if (!join.kubernetes().isEmpty()) {
+            return Mode.KUBERNETES;
+        }
+        MemberDirectory found = this.directory.getIfUnique();
+        return (found != null && found.listsThisApplication()) ? Mode.DISCOVERY_CLIENT : Mode.AUTO;
+    }
+
+    private static HazelcastSettings.Join toJoin(Mode mode) {
+        return switch (mode) {
+            case AUTO -> HazelcastSettings.Join.AUTO;
+            case SINGLE -> HazelcastSettings.Join.SINGLE;
+            case TCP -> HazelcastSettings.Join.TCP;
+            case DISCOVERY_CLIENT -> HazelcastSettings.Join.DIRECTORY;
+            case KUBERNETES -> HazelcastSettings.Join.KUBERNETES;
+        };
+    }
+
+    /** Log the port range, because a member outside that range is never found. */
+    private static void logPortRange(HazelcastSettings settings) {
+        if (!settings.hasUsualPort()) {
+            log.info(
+                    "Searching for members only on ports {} to {} of {}. A member on another port is not found and"
+                            + " runs the same children. Use the same processhub.cluster.port for all members.",
+                    settings.port(), settings.port() + settings.portCount() - 1, settings.bindAddress());
+        }
+    }
+
+    private Config discover(Config config, String address) {
+        MemberDirectory found = this.directory.getIfUnique();
+        if (found == null) {
+            throw PropertyValidation.invalid(PREFIX + ".join.mode", "discovery-client",
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"), null);
+        }
+        log.info("Discovering members through {}.{}", found, isLoopback(address)
+                ? " This member listens on " + address + ", which other machines cannot reach." : "");
+        return HazelcastDiscovery.by(found, config);
+    }
+
+    private String bindAddress(Mode mode) {
+        if (this.properties.bindAddress().equals(FIRST_NON_LOOPBACK)) {
+            return nonLoopback();
+        }
+        String address = MemberAddress.resolved(this.properties.bindAddress());
+        if (mode == Mode.KUBERNETES && isLoopback(address)) {
+            throw PropertyValidation.invalid(PREFIX + ".bind-address", address,
+                    address + " (expected: an address that other pods can reach, such as this pod's IP, or "
+                            + FIRST_NON_LOOPBACK + ")",
+                    null);
+        }
+        return address;
+    }
+
+    private String nonLoopback() {
+        HostAddress found = this.host.getIfUnique();
+        if (found == null) {
+            throw PropertyValidation.invalid(PREFIX + ".bind-address", FIRST_NON_LOOPBACK,
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.commons.util.InetUtils"), null);
+        }
+        return found.find();
+    }
+
+    private static boolean isLoopback(String address) {
+        try {
+            return InetAddress.ofLiteral(address).isLoopbackAddress();
+        }
+        catch (IllegalArgumentException ex) {
+            return false;
+        }
+    }
+
+}

@@ -1,0 +1,120 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.processhub.internal.runtime.MonotonicClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the expiry time of the member's lease, after which its children must not run. The
+ * time is compared with the clock on every check, so that after a JVM pause a child
+ * detects the expiry even before the hub's own threads have run. Any thread may read it;
+ * only one thread renews it.
+ */
+public final class LeaseDeadline {
+
+    /** The expiry time if no lease is required. */
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /**
+     * The multiple of {@link #renewalTimeout} for which a child waits for its member to
+     * either renew the lease or stop the child. The decision takes half a lease duration
+     * once the hub's event loop runs, but the loop may be delayed.
+     */
+    private static final int DECISION_TIMEOUT_FACTOR = 6;
+
+    /** The interval, in nanoseconds, at which a waiting thread rechecks its condition. */
+    private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final MonotonicClock clock;
+
+    private final boolean required;
+
+    private final Duration renewalTimeout;
+
+    private volatile long end;
+
+    /**
+     * Create a lease that has not been granted yet.
+     * @param renewalTimeout how long a stopping child waits for an expired lease to be
+     * renewed
+     */
+    public LeaseDeadline(MonotonicClock clock, boolean required, Duration renewalTimeout) {
+        this.clock = clock;
+        this.required = required;
+        this.renewalTimeout = renewalTimeout;
+        this.end = required ? System.nanoTime() : NEVER;
+    }
+
+    public synchronized void renew(Instant until) {
+        this.end = this.clock.nanosAt(until);
+        notifyAll();
+    }
+
+    long nanosAt(Instant instant) {
+        return this.clock.nanosAt(instant);
+    }
+
+    /**
+     * Return the time until the lease expires, zero if it has expired, or {@code null} if
+     * no lease is required.
+     */
+    public @Nullable Duration remaining() {
+        return this.required ? Duration.ofNanos(Math.max(0, this.end - System.nanoTime())) : null;
+    }
+
+    /** Return whether children may run only while a quorum confirms the lease. */
+    boolean isRequired() {
+        return this.required;
+    }
+
+    boolean isExpired() {
+        return this.required && System.nanoTime() - this.end >= 0;
+    }
+
+    /**
+     * Wait briefly for a renewal. An interrupt does not end the wait, because it says
+     * nothing about the lease; the interrupt status is restored afterward.
+     * @return whether the lease is valid
+     */
+    boolean await() {
+        return await(this.renewalTimeout, () -> true);
+    }
+
+    /**
+     * Wait for a renewal until the member has decided that the lease is lost.
+     * @param undecided whether to keep waiting; checked periodically and after an
+     * interrupt
+     * @return whether the lease is valid
+     */
+    boolean await(BooleanSupplier undecided) {
+        return await(this.renewalTimeout.multipliedBy(DECISION_TIMEOUT_FACTOR), undecided);
+    }
+
+    /**
+     * Wait for a renewal. JVM pauses do not count toward the timeout, because the thread
+     * that renews the lease was paused as well.
+     */
+    private synchronized boolean await(Duration longest, BooleanSupplier wanted) {
+        long left = longest.toNanos();
+        boolean interrupted = false;
+        while (isExpired() && left > 0 && wanted.getAsBoolean()) {
+            long before = System.nanoTime();
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, POLL_INTERVAL);
+            }
+            catch (InterruptedException ex) {
+                interrupted = true;
+            }
+            left -= Math.min(System.nanoTime() - before, POLL_INTERVAL);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return !isExpired();
+    }
+
+}

@@ -1,0 +1,137 @@
+package io.processhub.internal.child;
+
+import java.util.function.Supplier;
+
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.LogText;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.HandoverSettings;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Pauses an incarnation so that the child can move. The hub checks that the child is
+ * ready, waits for its {@code run} method to return, and writes its state. The
+ * incarnation then ends. If the handover fails, it can resume with the same bean instead.
+ */
+final class MigrationPause {
+
+    private static final Logger log = EscapingLogger.of(MigrationPause.class);
+
+    private final Incarnation incarnation;
+
+    private final ExecutionState executionState;
+
+    private final Supplier<ChildState> state;
+
+    private final ChildHost host;
+
+    private volatile Effect.@Nullable FreezeChild request;
+
+    MigrationPause(Incarnation incarnation, ExecutionState executionState, Supplier<ChildState> state, ChildHost host) {
+        this.incarnation = incarnation;
+        this.executionState = executionState;
+        this.state = state;
+        this.host = host;
+    }
+
+    /**
+     * Pause the incarnation unless the child is not ready to move. Does not block.
+     * @param frozen called once the child has been signaled to return
+     */
+    void begin(Effect.FreezeChild freeze, Runnable frozen) {
+        ChildState kept = this.state.get();
+        if (kept.isPreparedForHandOver() && (freeze.forced() || !kept.checksReadiness())) {
+            pause(freeze, frozen);
+            return;
+        }
+        Threads.virtual("processhub-freeze-" + LogText.inLine(freeze.key())).start(() -> checkAndPause(freeze, frozen));
+    }
+
+    private void checkAndPause(Effect.FreezeChild freeze, Runnable frozen) {
+        try {
+            String objection = freeze.forced() ? null : this.state.get().notReadyReason();
+            if (objection != null) {
+                reject(freeze, true, objection);
+                return;
+            }
+            this.state.get().prepareHandOver();
+            pause(freeze, frozen);
+        }
+        catch (InterruptedException ex) {
+            // Not expected: the hub never interrupts this thread.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Signal the child to return. Does not block or run application code. */
+    private void pause(Effect.FreezeChild freeze, Runnable frozen) {
+        this.request = freeze;
+        // Read the mailbox first, because the child may quickly resume with a new one.
+        ChildMailbox mailbox = this.incarnation.mailbox();
+        if (this.executionState.freeze(this.incarnation.deferredInterrupt())) {
+            this.incarnation.frozen(mailbox);
+            frozen.run();
+        }
+    }
+
+    private void reject(Effect.FreezeChild freeze, boolean deferred, String reason) {
+        this.host.signals()
+            .accept(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(), freeze.incarnation(), deferred,
+                    reason));
+    }
+
+    /**
+     * Return whether the incarnation has neither ended nor resumed since this request.
+     */
+    boolean isPending(Effect.FreezeChild freeze) {
+        return this.request == freeze && this.incarnation.isAlive()
+                && this.executionState.phase() == ExecutionState.Phase.FROZEN;
+    }
+
+    /**
+     * Hand over the state. Called on the child's thread after it has paused.
+     * @return whether the child resumes on this member
+     * @throws InterruptedException if the child has to stop
+     */
+    boolean handOverOrResume() throws InterruptedException {
+        Effect.FreezeChild freeze = this.request;
+        if (freeze == null || !freeze.handover() || !this.state.get().isPersisted()) {
+            return false;
+        }
+        ChildState.HandoverResult handedOver = this.state.get().handOver();
+        String problem = handedOver.problem();
+        if (problem == null) {
+            publishOutcome(ProcessHubEvent.HandoverOutcome.DELIVERED, handedOver.bytes(), null);
+            return false;
+        }
+        return handOverOrResume(freeze, problem);
+    }
+
+    private boolean handOverOrResume(Effect.FreezeChild freeze, String problem) {
+        if (this.host.checkpoints().handover().onFailure() == HandoverSettings.OnFailure.MOVE_WITHOUT_STATE) {
+            log.warn("Failed to hand over the state of child {}; moving it with its last checkpoint, if any"
+                    + " (processhub.migration.hot-swap.on-handover-failure): {}", freeze.key(), problem);
+            publishOutcome(ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, problem);
+            return false;
+        }
+        if (!this.executionState.resume()) {
+            return false;
+        }
+        log.warn("Failed to hand over the state of child {}; it stays on this member"
+                + " (processhub.migration.hot-swap.on-handover-failure): {}", freeze.key(), problem);
+        publishOutcome(ProcessHubEvent.HandoverOutcome.REFUSED, 0, problem);
+        reject(freeze, false, problem);
+        return true;
+    }
+
+    private void publishOutcome(ProcessHubEvent.HandoverOutcome outcome, int bytes, @Nullable String reason) {
+        this.host.events()
+            .accept(new ProcessHubEvent.HandoverDelivered(this.incarnation.key(), this.incarnation.context().epoch(),
+                    outcome, bytes, reason));
+    }
+
+}

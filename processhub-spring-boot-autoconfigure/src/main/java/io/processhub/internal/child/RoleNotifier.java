@@ -1,0 +1,123 @@
+package io.processhub.internal.child;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.Role;
+import io.processhub.RoleAware;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Notifies one incarnation of its roles, in order and one at a time. The initial role is
+ * delivered before the {@code run} method starts, and later roles concurrently with it.
+ * This class is thread-safe, and holds no lock while it invokes the child.
+ */
+final class RoleNotifier {
+
+    private static final Logger log = EscapingLogger.of(RoleNotifier.class);
+
+    private final ChildKey key;
+
+    private final Predicate<Role> roleFilter;
+
+    private final String name;
+
+    private final Deque<Role> waiting = new ArrayDeque<>(1);
+
+    private @Nullable RoleAware child;
+
+    /** The thread that is currently delivering notifications. */
+    private @Nullable Thread notifyingThread;
+
+    private boolean closed;
+
+    /**
+     * Create an instance for an incarnation whose bean has not been created yet.
+     * @param name the prefix for thread names
+     * @param roleFilter selects the roles of which the child is notified
+     */
+    RoleNotifier(ChildKey key, String name, Predicate<Role> roleFilter) {
+        this.key = key;
+        this.roleFilter = roleFilter;
+        this.name = name;
+    }
+
+    /** Queue a notification of a new role. */
+    synchronized void add(Role role) {
+        if (!this.closed && this.roleFilter.test(role)) {
+            this.waiting.add(role);
+            if (this.child != null && this.notifyingThread == null) {
+                this.notifyingThread = Threads.virtual(this.name + "/role").start(this::deliverAll);
+            }
+        }
+    }
+
+    /**
+     * Deliver the queued notifications to the newly created bean on the current thread.
+     */
+    void open(Object bean) {
+        if (bean instanceof RoleAware aware) {
+            synchronized (this) {
+                this.child = aware;
+                this.notifyingThread = Thread.currentThread();
+            }
+            deliverAll();
+        }
+    }
+
+    private void deliverAll() {
+        RoleAware aware = this.child;
+        for (Role role = next(); role != null && aware != null; role = next()) {
+            deliver(aware, role);
+        }
+    }
+
+    private synchronized @Nullable Role next() {
+        Role role = this.closed ? null : this.waiting.poll();
+        if (role == null) {
+            this.notifyingThread = null;
+            notifyAll();
+        }
+        return role;
+    }
+
+    private void deliver(RoleAware aware, Role role) {
+        try {
+            aware.onRole(role);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        catch (Throwable ex) {
+            log.warn("Child {} threw an exception in onRole({}); it keeps running.", this.key, role, ex);
+        }
+    }
+
+    /** Stop delivering notifications, and interrupt a delivery in progress. */
+    synchronized void close() {
+        this.closed = true;
+        if (this.notifyingThread != null) {
+            this.notifyingThread.interrupt();
+        }
+    }
+
+    /** Close this instance and wait indefinitely for a delivery in progress to end. */
+    synchronized void end() {
+        close();
+        while (this.notifyingThread != null && this.notifyingThread != Thread.currentThread()
+                && !JvmExit.isCalledBy(this.notifyingThread)) {
+            try {
+                wait(100);
+            }
+            catch (InterruptedException ex) {
+                close();
+            }
+        }
+    }
+
+}

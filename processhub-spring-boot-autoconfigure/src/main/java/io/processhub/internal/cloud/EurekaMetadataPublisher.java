@@ -1,0 +1,44 @@
+package io.processhub.internal.cloud;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import com.netflix.appinfo.ApplicationInfoManager;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/**
+ * Adds this member's address to the Eureka client's instance info. Eureka copies that
+ * info from the registration at the first member lookup, which happens before this member
+ * listens, so updating the registration is not enough.
+ */
+public final class EurekaMetadataPublisher implements SmartInitializingSingleton {
+
+    private final Supplier<String> address;
+
+    private final ObjectProvider<ApplicationInfoManager> instances;
+
+    /**
+     * Create an announcement.
+     * @param address supplies the address on which the member listens
+     */
+    public EurekaMetadataPublisher(Supplier<String> address, ObjectProvider<ApplicationInfoManager> instances) {
+        this.address = address;
+        this.instances = instances;
+    }
+
+    /** Add the metadata before the client registers. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        this.instances.forEach(this::announce);
+    }
+
+    private void announce(ApplicationInfoManager instance) {
+        Map<String, String> member = new LinkedHashMap<>(MemberMetadata.of(this.address.get()));
+        member.keySet().removeAll(instance.getInfo().getMetadata().keySet());
+        instance.registerAppMetadata(member);
+    }
+
+}

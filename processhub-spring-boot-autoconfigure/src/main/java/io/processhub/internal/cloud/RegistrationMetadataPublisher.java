@@ -1,0 +1,78 @@
+package io.processhub.internal.cloud;
+
+import java.util.Map;
+import java.util.function.Supplier;
+
+import io.processhub.internal.runtime.EscapingLogger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Adds this member's address to the metadata of the application's service registrations
+ * before they are registered. Entries that the application has set itself are preserved.
+ */
+public final class RegistrationMetadataPublisher
+        implements SmartInitializingSingleton, ApplicationListener<InstancePreRegisteredEvent> {
+
+    private static final Logger log = EscapingLogger.of(RegistrationMetadataPublisher.class);
+
+    private final Supplier<String> address;
+
+    private final ObjectProvider<Registration> registrations;
+
+    /**
+     * Create an announcement.
+     * @param address supplies the address on which the member listens
+     */
+    public RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations) {
+        this.address = address;
+        this.registrations = registrations;
+    }
+
+    /**
+     * Add the metadata early, because some registries register the application before its
+     * web server starts.
+     */
+    @Override
+    public void afterSingletonsInstantiated() {
+        this.registrations.forEach(this::announce);
+    }
+
+    /**
+     * Add the metadata to registrations that have none until just before they are
+     * registered.
+     */
+    @Override
+    public void onApplicationEvent(InstancePreRegisteredEvent event) {
+        announce(event.getRegistration());
+    }
+
+    private void announce(Registration registration) {
+        Map<String, String> member = MemberMetadata.of(this.address.get(), registration);
+        try {
+            put(member, registration.getMetadata());
+        }
+        catch (UnsupportedOperationException ex) {
+            log.warn(
+                    "The metadata of {} is read-only, so other members cannot discover this member through it."
+                            + " Add these entries to its configuration: {}",
+                    registration.getClass().getSimpleName(), member);
+        }
+        catch (RuntimeException ex) {
+            log.debug("The metadata of {} is not available yet", registration.getClass().getSimpleName(), ex);
+        }
+    }
+
+    private static void put(Map<String, String> member, @Nullable Map<String, String> metadata) {
+        if (metadata != null && !metadata.keySet().containsAll(member.keySet())) {
+            member.forEach(metadata::putIfAbsent);
+        }
+    }
+
+}

@@ -1,0 +1,124 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.UpdateRequests;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches the registry map's responses to the components that are waiting for them.
+ */
+final class MapResponseHandler {
+
+    private final LocalMember member;
+
+    private final MapCalls calls;
+
+    private final UpdateRequests updates;
+
+    private final Duration retryDelay;
+
+    private final StartRequestHandler startHandler;
+
+    private final StopRequests stops;
+
+    MapResponseHandler(LocalMember member, MapCalls calls, UpdateRequests updates, StartRequestHandler startHandler,
+            StopRequests stops, Duration retryDelay) {
+        this.member = member;
+        this.calls = calls;
+        this.updates = updates;
+        this.startHandler = startHandler;
+        this.stops = stops;
+        this.retryDelay = retryDelay;
+    }
+
+    void onResponse(CoordinatorInput.MapResponse answer) {
+        onExecuted(this.calls.ended(answer.call()), answer.records());
+    }
+
+    private void onExecuted(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
+        publishMoves(commands, rows);
+        for (int i = 0; i < commands.size(); i++) {
+            RegistryCommand command = commands.get(i);
+            ChildRecord row = rows.get(i);
+            this.calls.applyResponse(command, row);
+            this.stops.onResponse(command, row);
+            this.updates.onResponse(command, row);
+        }
+    }
+
+    private void publishMoves(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
+        Map<MemberId, List<ChildKey>> moved = new TreeMap<>();
+        for (int i = 0; i < commands.size(); i++) {
+            ChildRecord row = rows.get(i);
+            MemberId target = target(commands.get(i));
+            if (target != null && row != null && !target.equals(this.member.self()) && row.claimOf(target) != null) {
+                moved.computeIfAbsent(target, (to) -> new ArrayList<>()).add(row.key());
+            }
+        }
+        moved.forEach((to, keys) -> this.member.publishEvent(new ProcessHubEvent.ChildrenMigrated(to, keys)));
+    }
+
+    /**
+     * Return the member that receives a claim or the active role through the command, or
+     * {@code null} if there is none.
+     */
+    private static @Nullable MemberId target(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Transfer transfer) {
+            return transfer.target();
+        }
+        return (command instanceof RegistryCommand.Promote promote) ? promote.member() : null;
+    }
+
+    /**
+     * Handle a call that received no response. Its children stay as they are and are
+     * reconciled again after a delay, based on the state at that time.
+     */
+    void failed(CoordinatorInput.MapFailed failed) {
+        List<RegistryCommand> commands = this.calls.ended(failed.call());
+        List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
+        keys.forEach(this.startHandler::mapFailed);
+        commands.forEach(this.stops::onNoResponse);
+        reconcileLater(keys);
+    }
+
+    /**
+     * Handle a call in which the durable store rejected some commands. Those commands had
+     * no effect: explicit requests fail, and commands that result from reconciliation are
+     * retried.
+     */
+    void onRejected(CoordinatorInput.MapRejected refused) {
+        List<RegistryCommand> done = new ArrayList<>();
+        List<@Nullable ChildRecord> rows = new ArrayList<>();
+        List<RegistryCommand> commands = this.calls.ended(refused.call());
+        for (int i = 0; i < commands.size(); i++) {
+            if (!refused.reasons().containsKey(commands.get(i).key())) {
+                done.add(commands.get(i));
+                rows.add(refused.records().get(i));
+            }
+        }
+        onExecuted(done, rows);
+        refused.reasons().forEach(this.startHandler::onRejected);
+        refused.reasons().forEach(this.stops::onRejected);
+        refused.reasons().forEach(this.updates::onRejected);
+        reconcileLater(refused.reasons().keySet().stream().sorted().toList());
+    }
+
+    private void reconcileLater(List<ChildKey> keys) {
+        this.member.work().removeAll(keys);
+        this.member.later(this.retryDelay, () -> this.member.work().soon(keys));
+    }
+
+}

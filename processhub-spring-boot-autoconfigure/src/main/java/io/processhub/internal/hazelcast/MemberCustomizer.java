@@ -1,0 +1,99 @@
+package io.processhub.internal.hazelcast;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ListenerConfig;
+import io.processhub.internal.hazelcast.bridge.MemberLauncher;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+
+/**
+ * Customizes logging and the search for other members, for one member that ProcessHub
+ * starts. Other Hazelcast instances in the JVM are not affected.
+ */
+public final class MemberCustomizer implements MemberLauncher.Callbacks {
+
+    /**
+     * How long a starting member waits for the only other member if that member is
+     * paused.
+     */
+    private static final Duration PAUSED_PEER_TIMEOUT = Duration.ofSeconds(30);
+
+    private final MemberPortProbe probe = new MemberPortProbe();
+
+    private final PeerMonitor peers = new PeerMonitor();
+
+    /**
+     * Add this object's listeners to the configuration of a member that is about to
+     * start.
+     */
+    public MemberCustomizer(Config config) {
+        MemberLogFilter.prepare(config);
+        config.addListenerConfig(new ListenerConfig(this.probe));
+        config.addListenerConfig(new ListenerConfig(this.peers));
+        HazelcastCluster.reportPeers(config, this.peers);
+    }
+
+    @Override
+    public void starting(MemberNode node) {
+        MemberLogFilter.listenTo(node);
+    }
+
+    @Override
+    public Collection<Address> discovered(MemberNode node, Collection<Address> addresses) {
+        List<Address> others = others(node, addresses);
+        this.peers.searching(
+                others.stream().map((address) -> ListedMembers.format(address.getHost(), address.getPort())).toList());
+        return this.probe.candidates(others, probeTimeout(node));
+    }
+
+    @Override
+    public Collection<Address> listed(MemberNode node, Collection<Address> addresses) {
+        Set<Address> possible = new HashSet<>(addresses);
+        possible.addAll(callers(node));
+        if (node.joinConfig().getTcpIpConfig() instanceof ListedMembers listed) {
+            this.peers.searching(listed.describePeers(node.address()));
+        }
+        return this.probe.candidates(others(node, possible), probeTimeout(node));
+    }
+
+    @Override
+    public void searched(MemberNode node) {
+        this.peers.searched(node);
+    }
+
+    /**
+     * Return the members that have connected to this one. This member may not know their
+     * addresses (a later port, a name that it cannot resolve, a shorter list), and
+     * Hazelcast decides which of two clusters has to start the merge.
+     */
+    private static Collection<Address> callers(MemberNode node) {
+        return node.isJoined() ? node.connectedAddresses() : List.of();
+    }
+
+    /** Return whether the member searches the ports of this machine. */
+    private static boolean scansLocalPorts(MemberNode node) {
+        return node.joinConfig().getTcpIpConfig() instanceof LocalMembers;
+    }
+
+    /**
+     * Return how long to wait for an unresponsive port. A local port may belong to any
+     * program, which must not delay startup. A configured address almost certainly
+     * belongs to a member.
+     */
+    private static Duration probeTimeout(MemberNode node) {
+        return (scansLocalPorts(node) || node.isJoined()) ? Duration.ZERO : PAUSED_PEER_TIMEOUT;
+    }
+
+    /** Return the addresses that do not belong to current members. */
+    private static List<Address> others(MemberNode node, Collection<Address> addresses) {
+        return addresses.stream().filter((address) -> !node.hasMember(address)).toList();
+    }
+
+}

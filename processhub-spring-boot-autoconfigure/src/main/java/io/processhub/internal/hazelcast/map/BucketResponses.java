@@ -1,0 +1,106 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.runtime.RejectedCommandsException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the responses of several buckets, which may arrive on any thread. Completes
+ * with the last response, or fails on the first failure or on timeout. Rejections by the
+ * durable store are reported together after the last response.
+ */
+final class BucketResponses extends CompletableFuture<List<@Nullable ChildRecord>> {
+
+    private final List<ChildKey> keys;
+
+    private final @Nullable ChildRecord[] rows;
+
+    private final AtomicInteger missingParts;
+
+    private final Duration timeout;
+
+    /**
+     * The durable store's reason for each rejected command, by the command's position.
+     */
+    private final Map<Integer, String> rejections = new ConcurrentHashMap<>();
+
+    BucketResponses(List<ChildKey> keys, int parts, Duration timeout) {
+        this.keys = keys;
+        this.rows = new ChildRecord[keys.size()];
+        this.missingParts = new AtomicInteger(parts);
+        this.timeout = timeout;
+        if (parts == 0) {
+            complete(List.of());
+        }
+        else {
+            orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Accept the response for the commands at the given positions. */
+    void gather(List<Integer> positions, @Nullable RowList part, @Nullable Throwable failure) {
+        StoreRefusal refusal = refusal(failure);
+        if (part != null) {
+            for (int i = 0; i < positions.size(); i++) {
+                this.rows[positions.get(i)] = part.row(i);
+            }
+        }
+        else if (refusal != null) {
+            String reason = String.valueOf(refusal.getMessage());
+            positions.forEach((position) -> this.rejections.put(position, reason));
+        }
+        else {
+            completeExceptionally(
+                    (failure != null) ? failure : new IllegalStateException("The registry map returned no response"));
+            return;
+        }
+        if (this.missingParts.decrementAndGet() == 0) {
+            completeWithAll();
+        }
+    }
+
+    private static @Nullable StoreRefusal refusal(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        while (cause != null && !(cause instanceof StoreRefusal)) {
+            cause = cause.getCause();
+        }
+        return (StoreRefusal) cause;
+    }
+
+    private void completeWithAll() {
+        if (this.rejections.isEmpty()) {
+            complete(Collections.unmodifiableList(Arrays.asList(this.rows)));
+            return;
+        }
+        Map<ChildKey, String> reasons = new HashMap<>();
+        this.rejections.forEach((position, reason) -> reasons.put(this.keys.get(position), reason));
+        List<@Nullable ChildRecord> some = new ArrayList<>(this.rows.length);
+        Collections.addAll(some, this.rows);
+        completeExceptionally(new RejectedCommandsException(some, reasons));
+    }
+
+    /** Add a message to the JDK's timeout exception, which has none. */
+    @Override
+    public boolean completeExceptionally(Throwable failure) {
+        boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
+        return super.completeExceptionally(late
+                ? new TimeoutException("The registry map did not respond within " + this.timeout.toMillis() + " ms")
+                : failure);
+    }
+
+}

@@ -1,0 +1,83 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retries writes that split-brain protection rejects. A rejected write has not been
+ * applied, so a retry is safe. Hazelcast evaluates the protection only once per
+ * heartbeat, and so continues to reject writes briefly after enough members have joined.
+ * A rejection that lasts longer means that there are too few members.
+ */
+final class RejectedWriteRetry {
+
+    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS,
+            Thread::startVirtualThread);
+
+    private static final Duration MARGIN = Duration.ofMillis(500);
+
+    private final long begin = System.nanoTime();
+
+    private final Supplier<Duration> retryPeriod;
+
+    /** The supplier of the retry period is called only after a rejection. */
+    RejectedWriteRetry(Supplier<Duration> retryPeriod) {
+        this.retryPeriod = retryPeriod;
+    }
+
+    /** Create an instance that retries for slightly longer than one heartbeat. */
+    static RejectedWriteRetry of(HazelcastInstance hazelcast) {
+        return new RejectedWriteRetry(() -> HazelcastHeartbeat.of(hazelcast.getConfig()).interval().plus(MARGIN));
+    }
+
+    /**
+     * Write, and retry while the write is rejected.
+     * @param waiting the caller's future; retries stop when it is done
+     * @param result called once, on any thread
+     */
+    <T> void tryAgain(Future<?> waiting, Supplier<CompletionStage<T>> write,
+            BiConsumer<@Nullable T, @Nullable Throwable> result) {
+        // Without an executor, Hazelcast would start a thread for each response on
+        // machines with few processors.
+        write.get().whenCompleteAsync((answer, failure) -> {
+            if (isRejection(failure) && !waiting.isDone() && isInTime()) {
+                SOON.execute(() -> tryAgainOrFail(waiting, write, result));
+            }
+            else {
+                result.accept(answer, failure);
+            }
+        }, Runnable::run);
+    }
+
+    private boolean isInTime() {
+        return System.nanoTime() - this.begin < this.retryPeriod.get().toNanos();
+    }
+
+    private <T> void tryAgainOrFail(Future<?> waiting, Supplier<CompletionStage<T>> write,
+            BiConsumer<@Nullable T, @Nullable Throwable> result) {
+        try {
+            tryAgain(waiting, write, result);
+        }
+        catch (RuntimeException ex) {
+            result.accept(null, ex);
+        }
+    }
+
+    private static boolean isRejection(@Nullable Throwable failure) {
+        Throwable reason = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
+                : failure;
+        return reason instanceof SplitBrainProtectionException;
+    }
+
+}

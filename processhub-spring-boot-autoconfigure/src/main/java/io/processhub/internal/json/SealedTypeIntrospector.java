@@ -1,0 +1,148 @@
+package io.processhub.internal.json;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Version;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/**
+ * Adds a type ID to the JSON of sealed types without requiring annotations, which is
+ * possible because all their subtypes are known. Types that have any Jackson annotation
+ * are not affected.
+ */
+public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
+
+    private static final long serialVersionUID = 1L;
+
+    private static final String PROPERTY = "@type";
+
+    private static final JsonTypeInfo.Value KIND = JsonTypeInfo.Value.construct(JsonTypeInfo.Id.NAME,
+            JsonTypeInfo.As.PROPERTY, PROPERTY, null, false, null);
+
+    private static final ClassValue<Optional<Class<?>>> BASES = new ClassValue<>() {
+
+        @Override
+        protected Optional<Class<?>> computeValue(Class<?> type) {
+            return isObject(type) ? supertypes(type).filter(SealedTypeIntrospector::needsTypeId).findFirst()
+                    : Optional.empty();
+        }
+
+    };
+
+    private static final ClassValue<Boolean> HAS_TYPE_ID = new ClassValue<>() {
+
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return base(type) != null || AnnotatedElementUtils.hasAnnotation(type, JsonTypeInfo.class);
+        }
+
+    };
+
+    /** Return the sealed supertype as which a value is written if no type is declared. */
+    static @Nullable Class<?> base(Class<?> type) {
+        return BASES.get(type).orElse(null);
+    }
+
+    /**
+     * Return the valid type IDs of a sealed type, or an empty list if this class does not
+     * handle the type.
+     */
+    public static List<String> names(Class<?> type) {
+        return needsTypeId(type)
+                ? kinds(type).map((kind) -> kind.getName().substring(kind.getPackageName().length() + 1))
+                    .distinct()
+                    .toList()
+                : List.of();
+    }
+
+    private static Stream<Class<?>> kinds(Class<?> type) {
+        return (type.isSealed() && !type.isEnum())
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::kinds) : Stream.of(type);
+    }
+
+    /** Return the only enum subtype that has a constant of this name, or {@code null}. */
+    static @Nullable Class<?> ofConstant(Class<?> type, @Nullable String name) {
+        List<Class<?>> found = !needsTypeId(type) ? List.of()
+                : kinds(type)
+                    .filter((kind) -> kind.isEnum() && Arrays.stream(kind.getEnumConstants())
+                        .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)))
+                    .distinct()
+                    .toList();
+        return (found.size() == 1) ? found.getFirst() : null;
+    }
+
+    /** Return whether any element, at any depth, is written with a type ID. */
+    static boolean containsTypeIds(Collection<?> values) {
+        return values.stream().anyMatch((value) -> switch (value) {
+            case null -> false;
+            case Collection<?> more -> containsTypeIds(more);
+            case Map<?, ?> more -> containsTypeIds(more.values());
+            default -> HAS_TYPE_ID.get(value.getClass());
+        });
+    }
+
+    /** Ignore the type ID when a value is read directly as its concrete type. */
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+        return (annotated instanceof AnnotatedClass && base(annotated.getRawType()) != null)
+                ? JsonIgnoreProperties.Value.forIgnoredProperties(PROPERTY) : JsonIgnoreProperties.Value.empty();
+    }
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+        return (annotated instanceof AnnotatedClass && needsTypeId(annotated.getRawType())) ? KIND : null;
+    }
+
+    private static boolean needsTypeId(Class<?> type) {
+        return type.isSealed() && Modifier.isAbstract(type.getModifiers()) && !type.isEnum()
+                && !type.getName().startsWith("java.")
+                && Stream
+                    .concat(Stream.of(type),
+                            Stream.concat(Arrays.stream(type.getDeclaredMethods()),
+                                    Arrays.stream(type.getDeclaredFields())))
+                    .flatMap((part) -> Arrays.stream(part.getAnnotations()))
+                    .noneMatch(SealedTypeIntrospector::isOfJackson);
+    }
+
+    private static boolean isOfJackson(Annotation annotation) {
+        String name = annotation.annotationType().getName();
+        return name.startsWith("com.fasterxml.jackson.") || name.startsWith("tools.jackson.");
+    }
+
+    /** Return whether the type is written as a JSON object, which can hold a type ID. */
+    private static boolean isObject(Class<?> type) {
+        return !Enum.class.isAssignableFrom(type) && !Collection.class.isAssignableFrom(type)
+                && !Map.class.isAssignableFrom(type)
+                && Stream.concat(Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredFields()))
+                    .noneMatch((AnnotatedElement part) -> part.isAnnotationPresent(JsonValue.class));
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        return Stream.concat((parent != null) ? Stream.concat(Stream.of(parent), supertypes(parent)) : Stream.empty(),
+                DeclaredTypes.interfaces(type).stream());
+    }
+
+    @Override
+    public Version version() {
+        return Version.unknownVersion();
+    }
+
+}

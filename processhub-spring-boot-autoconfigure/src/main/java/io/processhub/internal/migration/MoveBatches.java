@@ -1,0 +1,35 @@
+package io.processhub.internal.migration;
+
+/**
+ * Batches migrations: the next batch begins when most of the previous one has arrived.
+ * One message and one map write then serve several children, without increasing the
+ * downtime of any of them.
+ */
+public final class MoveBatches {
+
+    /**
+     * The minimum concurrency for a leaving member. Each child is down for longer, but
+     * the member leaves sooner.
+     */
+    private static final int MIN_WHEN_LEAVING = 256;
+
+    /** The next batch begins when at most {@code max / REST} moves remain in flight. */
+    private static final int REMAINDER_DIVISOR = 3;
+
+    private MoveBatches() {
+    }
+
+    /**
+     * Return how many moves to begin now.
+     * @param max the maximum number of concurrent moves
+     */
+    public static int next(int max, int moving, int waiting) {
+        return (moving > max / REMAINDER_DIVISOR) ? 0 : Math.clamp(max - (long) moving, 0, waiting);
+    }
+
+    /** Return how many moves a leaving member should begin now. */
+    public static int nextOfLeaving(int max, int moving, int waiting) {
+        return next(Math.max(MIN_WHEN_LEAVING, max), moving, waiting);
+    }
+
+}

@@ -1,0 +1,66 @@
+package io.processhub.internal.protocol;
+
+import java.util.List;
+
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defines which parts of a registry record are persisted in the durable store, and how
+ * the record is recovered after all members have been down. Claims are not persisted,
+ * because the members that held them never return.
+ */
+public final class DurableRecords {
+
+    /**
+     * The version of a recovered record that no member has taken over yet. It is lower
+     * than any other version, so that the record of a member that still knows the child
+     * and its claims takes precedence.
+     */
+    private static final long RECOVERED = -1;
+
+    private DurableRecords() {
+    }
+
+    /**
+     * Create a record from persisted values. A tombstone retains its version, so that
+     * older updates of the child cannot supersede it.
+     */
+    public static ChildRecord recovered(ChildSpec spec, long epoch, long version, long startId, long removedAt,
+            long revision) {
+        return new ChildRecord(spec, epoch, (removedAt == 0) ? RECOVERED : version, List.of(), startId, removedAt,
+                revision);
+    }
+
+    public static boolean isRecovered(ChildRecord row) {
+        return row.version() == RECOVERED;
+    }
+
+    /**
+     * Return whether a change must be persisted before it is acknowledged. That is the
+     * case if the child was started, updated or stopped, or if its epoch has left the
+     * block of {@link RegistryCommand#UNSEEN} epochs that contains the persisted one.
+     * Most new epochs therefore need no write, and still no epoch is reused after a full
+     * restart of the cluster.
+     * @param before the previous record, or {@code null} if there was none
+     */
+    public static boolean mustPersist(@Nullable ChildRecord before, ChildRecord after) {
+        return before == null || before.startId() != after.startId() || before.removedAt() != after.removedAt()
+                || before.revision() != after.revision() || block(before.epoch()) != block(after.epoch());
+    }
+
+    private static long block(long epoch) {
+        return Math.floorDiv(epoch, RegistryCommand.UNSEEN);
+    }
+
+    /**
+     * Return the minimum epoch for the next claim. For a recovered record, it exceeds
+     * every epoch that may have been granted before the cluster restarted.
+     * @param fresh the epoch derived from the clock
+     */
+    public static long nextEpoch(ChildRecord row, long fresh) {
+        return isRecovered(row) ? Math.max((block(row.epoch()) + 1) * RegistryCommand.UNSEEN, fresh) : row.epoch() + 1;
+    }
+
+}

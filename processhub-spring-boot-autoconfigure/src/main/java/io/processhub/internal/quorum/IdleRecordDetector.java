@@ -1,0 +1,76 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+
+import io.processhub.internal.protocol.ArbiterRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long the {@link ArbiterRecord} has not been confirmed. The record's
+ * timestamp is only compared with its previous value, and time is measured on this
+ * member's clock, so a step of the arbiter's clock has no effect.
+ */
+final class IdleRecordDetector {
+
+    private final Duration outage;
+
+    private @Nullable ArbiterRecord last;
+
+    private Instant unchangedSince = Instant.MAX;
+
+    private Duration ageAtFirstRead = Duration.ZERO;
+
+    private boolean started;
+
+    private boolean changed;
+
+    IdleRecordDetector(Duration outage) {
+        this.outage = outage;
+    }
+
+    /** Record a response of the arbiter that has just arrived. */
+    void observe(@Nullable ArbiterRecord ruling, Instant sentAt, Instant now) {
+        ArbiterRecord before = this.last;
+        if (ruling == null || before == null || ruling.number() != before.number()
+                || !ruling.confirmedAt().equals(before.confirmedAt())) {
+            this.unchangedSince = now;
+            this.changed = this.started;
+            this.ageAtFirstRead = (ruling == null || this.started) ? Duration.ZERO : age(ruling, sentAt);
+        }
+        this.started = true;
+        this.last = ruling;
+    }
+
+    /**
+     * Return the record's age at the first read, as the smaller of the ages by this
+     * member's clock and by the arbiter's. This saves a member that starts long after all
+     * others died from waiting for the whole outage time again.
+     */
+    private static Duration age(ArbiterRecord ruling, Instant sentAt) {
+        Instant earlier = sentAt.isBefore(ruling.readAt()) ? sentAt : ruling.readAt();
+        return earlier.isAfter(ruling.confirmedAt()) ? Duration.between(ruling.confirmedAt(), earlier) : Duration.ZERO;
+    }
+
+    /**
+     * Return whether any member has written the record since this member first read it.
+     */
+    boolean hasChanged() {
+        return this.changed;
+    }
+
+    /**
+     * Return whether the record's timeout has elapsed. If so, the voters have stopped,
+     * unless they have confirmed the record since it was last read.
+     */
+    boolean isExpired(Instant now) {
+        ArbiterRecord ruling = this.last;
+        if (ruling == null) {
+            return false;
+        }
+        Duration idle = Duration.between(this.unchangedSince, now);
+        return idle.plus(this.ageAtFirstRead).compareTo(this.outage) > 0
+                || (ruling.timeout().isPositive() && idle.compareTo(ruling.timeout()) > 0);
+    }
+
+}

@@ -1,0 +1,339 @@
+package io.processhub.internal.state;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+
+import io.processhub.internal.runtime.LogText;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the checkpoints of a child's incarnations under one claim. Only the latest
+ * unwritten checkpoint is retained, and a background thread runs for as long as there is
+ * one. A synchronous write needs no background thread unless it has to be retried. This
+ * class is thread-safe.
+ */
+public final class CheckpointWriter {
+
+    /** The delay before a failed write is retried. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    private final StateClaim claim;
+
+    private final Checkpoints checkpoints;
+
+    private final WritePermit permit;
+
+    private volatile BooleanSupplier allowed = () -> false;
+
+    private volatile LongConsumer onSuperseded = (epoch) -> {
+    };
+
+    private byte @Nullable [] newest;
+
+    private byte @Nullable [] written;
+
+    private long writtenVersion;
+
+    /** The highest version that has been sent to the store. */
+    private long version;
+
+    private boolean writing;
+
+    /** Whether the last write had no valid response, so the store may still apply it. */
+    private boolean uncertain;
+
+    private boolean refused;
+
+    private boolean closed;
+
+    private long leftAt;
+
+    CheckpointWriter(StateClaim claim, Checkpoints checkpoints) {
+        this.claim = claim;
+        this.checkpoints = checkpoints;
+        this.permit = new WritePermit(checkpoints.permits());
+    }
+
+    StateClaim claim() {
+        return this.claim;
+    }
+
+    /**
+     * Attach a new incarnation.
+     * @param version the version of the state in the store
+     * @param allowed whether the incarnation may write; may block briefly
+     * @param whenRefused called once with the newer epoch if another claim owns the child
+     * @return a checkpoint of an earlier incarnation that is newer than {@code version},
+     * whether or not it has been written since, or {@code null} if there is none
+     */
+    public synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
+        this.allowed = allowed;
+        this.onSuperseded = whenRefused;
+        this.version = Math.max(this.version, version);
+        this.closed = false;
+        startWriterIfNeeded();
+        return (this.newest == null && this.writtenVersion > version) ? this.written : this.newest;
+    }
+
+    /** Queue a checkpoint, replacing any that has not been written yet. */
+    public synchronized void put(byte[] state) {
+        this.newest = state;
+        this.checkpoints.taken();
+        startWriterIfNeeded();
+    }
+
+    private void startWriterIfNeeded() {
+        if (this.newest != null && !this.writing && !this.refused && !this.closed) {
+            this.writing = true;
+            startWriter();
+        }
+    }
+
+    private void startWriter() {
+        Threads.virtual("processhub-checkpoint-" + LogText.inLine(this.claim.key())).start(this::work);
+    }
+
+    private void work() {
+        boolean done = false;
+        try {
+            pause();
+            while (shouldContinue()) {
+                write();
+                pause();
+            }
+            done = true;
+        }
+        catch (InterruptedException ex) {
+            // Not expected. Threads that wait for the write have a timeout.
+            Thread.currentThread().interrupt();
+        }
+        finally {
+            if (!done) {
+                stopWriting();
+            }
+        }
+    }
+
+    /** Mark the writer as idle, so that the next checkpoint starts a new thread. */
+    private synchronized void stopWriting() {
+        this.writing = false;
+        notifyAll();
+    }
+
+    private void write() throws InterruptedException {
+        boolean permitted = this.permit.acquire();
+        try {
+            attempt();
+        }
+        finally {
+            if (permitted) {
+                this.permit.release();
+            }
+        }
+    }
+
+    private boolean shouldContinue() {
+        BooleanSupplier asked;
+        Boolean goesOn;
+        do {
+            asked = this.allowed;
+            goesOn = shouldContinue(asked, asked.getAsBoolean());
+        }
+        while (goesOn == null);
+        return goesOn;
+    }
+
+    /**
+     * Return whether to continue writing, or {@code null} if a new incarnation has been
+     * attached and its permission has to be checked instead.
+     */
+    private synchronized @Nullable Boolean shouldContinue(BooleanSupplier asked, boolean may) {
+        if (!may && asked != this.allowed) {
+            return null;
+        }
+        boolean due = may && this.newest != null && !this.closed;
+        if (!due) {
+            stopWriting();
+        }
+        return due;
+    }
+
+    /** Write the latest checkpoint and wait for the response. */
+    private void attempt() throws InterruptedException {
+        try {
+            send().toCompletableFuture().get();
+        }
+        catch (ExecutionException ex) {
+            throw new IllegalStateException(ex.getCause());
+        }
+    }
+
+    private CompletionStage<?> send() {
+        byte[] state;
+        long attempt;
+        synchronized (this) {
+            state = Objects.requireNonNull(this.newest);
+            attempt = ++this.version;
+        }
+        return this.checkpoints.save(this.claim, attempt, state)
+            .thenAccept((stamp) -> onResponse(stamp, attempt, state));
+    }
+
+    private void onResponse(StateStore.@Nullable Stamp stamp, long attempt, byte[] state) {
+        if (settle(stamp, attempt, state) && stamp != null) {
+            this.checkpoints.refused();
+            this.onSuperseded.accept(stamp.epoch());
+        }
+    }
+
+    /** Apply the store's response, and return whether it has rejected the claim. */
+    private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state) {
+        if (stamp == null) {
+            this.uncertain = true;
+        }
+        else if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
+            this.uncertain = false;
+            this.written = state;
+            this.writtenVersion = attempt;
+            this.newest = (this.newest == state) ? null : this.newest;
+            this.checkpoints.written();
+        }
+        else if (stamp.epoch() == this.claim.epoch() && stamp.version() > attempt) {
+            this.version = stamp.version();
+        }
+        else {
+            this.refused = true;
+            this.newest = null;
+        }
+        notifyAll();
+        return this.refused;
+    }
+
+    private synchronized void pause() throws InterruptedException {
+        await(() -> !this.uncertain || this.closed, RETRY_DELAY);
+    }
+
+    /**
+     * Write a state and wait for the result.
+     * @return whether the state was written before the timeout
+     * @throws InterruptedException if the thread is interrupted
+     */
+    public boolean putAndAwait(byte[] state, Duration longest) throws InterruptedException {
+        long begin = System.nanoTime();
+        if (this.allowed.getAsBoolean() && putIfIdle(state)) {
+            // A synchronous write needs no background thread unless it has to be retried.
+            awaitResponse(send().handle((done, failure) -> {
+                sent();
+                return true;
+            }), longest);
+        }
+        else {
+            put(state);
+        }
+        return awaitWritten(state, longest.minusNanos(System.nanoTime() - begin));
+    }
+
+    /**
+     * Wait on the future rather than the monitor. A future wakes a virtual thread
+     * directly, whereas a monitor needs another thread to do so.
+     */
+    private static void awaitResponse(CompletionStage<?> answer, Duration longest) throws InterruptedException {
+        try {
+            answer.toCompletableFuture().get(longest.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        catch (ExecutionException | TimeoutException ex) {
+            // The caller checks next whether the state was written.
+        }
+    }
+
+    private synchronized boolean putIfIdle(byte[] state) {
+        if (this.writing || this.refused || this.closed || this.uncertain) {
+            return false;
+        }
+        this.newest = state;
+        this.checkpoints.taken();
+        this.writing = true;
+        return true;
+    }
+
+    private synchronized void sent() {
+        if (this.newest == null) {
+            stopWriting();
+        }
+        else {
+            startWriter();
+        }
+    }
+
+    private synchronized boolean awaitWritten(byte[] state, Duration longest) throws InterruptedException {
+        awaitUrgently(() -> this.written == state || !this.writing, longest);
+        return this.written == state;
+    }
+
+    /**
+     * Wait for pending writes, and then stop writing. An interrupt does not end the wait,
+     * because the last checkpoint would be lost.
+     * @return whether no unwritten checkpoint remains
+     */
+    public synchronized boolean flush(Duration longest) {
+        long end = System.nanoTime() + longest.toNanos();
+        boolean interrupted = false;
+        while (this.writing && System.nanoTime() - end < 0) {
+            try {
+                awaitUrgently(() -> !this.writing, Duration.ofNanos(end - System.nanoTime()));
+            }
+            catch (InterruptedException ex) {
+                interrupted = true;
+            }
+        }
+        this.closed = true;
+        notifyAll();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return this.newest == null;
+    }
+
+    private void awaitUrgently(BooleanSupplier condition, Duration longest) throws InterruptedException {
+        this.permit.beginUrgent();
+        try {
+            await(condition, longest);
+        }
+        finally {
+            this.permit.endUrgent();
+        }
+    }
+
+    private void await(BooleanSupplier condition, Duration longest) throws InterruptedException {
+        long end = System.nanoTime() + longest.toNanos();
+        long left = longest.toNanos();
+        while (!condition.getAsBoolean() && left > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+            left = end - System.nanoTime();
+        }
+    }
+
+    /** Return whether all checkpoints are stored and no write is in flight. */
+    synchronized boolean isClean() {
+        return this.newest == null && !this.writing && !this.uncertain;
+    }
+
+    /** Record the {@link System#nanoTime()} at which the incarnation ended. */
+    synchronized void left(long nanos) {
+        this.leftAt = nanos;
+    }
+
+    synchronized long leftAt() {
+        return this.leftAt;
+    }
+
+}

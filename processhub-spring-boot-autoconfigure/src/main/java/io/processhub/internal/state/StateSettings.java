@@ -1,0 +1,27 @@
+package io.processhub.internal.state;
+
+import io.processhub.StateSerializer;
+import io.processhub.internal.runtime.StateStore;
+
+/**
+ * Settings for persisting the state of a hub's children.
+ *
+ * @param store the store for the state
+ * @param serializer converts state to and from bytes
+ * @param maxStateSize the maximum size of one state in bytes, from 1 byte to 1 GB
+ * @param handover the settings for handing over state when a child moves
+ */
+public record StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
+
+    /** The default for {@code maxStateSize}: 1 MB. */
+    public static final int DEFAULT_MAX_STATE_SIZE = 1 << 20;
+
+    private static final int MAX_STATE_SIZE_LIMIT = 1 << 30;
+
+    public StateSettings {
+        if (maxStateSize < 1 || maxStateSize > MAX_STATE_SIZE_LIMIT) {
+            throw new IllegalArgumentException("max-state-size: " + maxStateSize + "B (expected: 1B to 1GB)");
+        }
+    }
+
+}

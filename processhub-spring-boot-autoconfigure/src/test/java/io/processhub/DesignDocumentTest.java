@@ -1,0 +1,40 @@
+package io.processhub;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Checks that the types mentioned in {@code DESIGN.md} exist. */
+class DesignDocumentTest {
+
+    /** Matches a type name in backticks, optionally followed by a method call. */
+    private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.\\w+\\([^`]*)?`");
+
+    private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z]\\w+)");
+
+    @Test
+    void everyTypeMentionedInDesignDocumentExists() throws IOException {
+        Set<String> declared = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+            for (Path file : files.filter((path) -> path.toString().endsWith(".java")).toList()) {
+                names(DECLARED, file).forEach(declared::add);
+            }
+        }
+        assertThat(names(NAMED, Path.of("..", "DESIGN.md"))).isNotEmpty().isSubsetOf(declared);
+    }
+
+    private static List<String> names(Pattern pattern, Path file) throws IOException {
+        return pattern.matcher(Files.readString(file)).results().map((MatchResult name) -> name.group(1)).toList();
+    }
+
+}

@@ -1,0 +1,237 @@
+package io.processhub.internal.actuate;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.Hub;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.actuate.HubHealthAutoConfiguration;
+import io.processhub.actuate.HubHealthIndicator;
+import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
+import io.processhub.internal.hub.HubLifecycle;
+import io.processhub.support.TestCluster;
+import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.autoconfigure.contributor.HealthContributorAutoConfiguration;
+import org.springframework.boot.health.autoconfigure.registry.HealthContributorRegistryAutoConfiguration;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthContributor;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.health.registry.HealthContributorRegistry;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests for {@link HubHealthIndicator}. */
+class HubHealthClusterTest {
+
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class, HubHealthAutoConfiguration.class))
+        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
+
+    @Test
+    void aHubThatRunsIsUp() {
+        this.runner
+            .withConfiguration(AutoConfigurations.of(HealthContributorAutoConfiguration.class,
+                    HealthContributorRegistryAutoConfiguration.class))
+            .run((context) -> {
+                assertThat(context.getBean(HealthContributorRegistry.class).getContributor("processHub"))
+                    .isInstanceOf(CompositeHealthContributor.class);
+                Health health = indicator(context).health();
+                assertThat(health.getStatus()).isEqualTo(Status.UP);
+                assertThat(health.getDetails()).containsEntry("members", 1).doesNotContainKey("unreachedPeers");
+            });
+    }
+
+    @Test
+    void unreachedPeersAreListedUntilOneJoins() {
+        int first = FreePorts.first(2);
+        ApplicationContextRunner listed = this.runner.withPropertyValues("processhub.cluster.join.mode=tcp",
+                "processhub.cluster.join.members=localhost:%d,localhost:%d".formatted(first, first + 1));
+        listed.withPropertyValues("processhub.cluster.port=" + first).run((context) -> {
+            HubHealthIndicator indicator = indicator(context);
+            assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+            assertThat(indicator.health().getDetails()).containsEntry("unreachedPeers",
+                    List.of("localhost:%1$d (127.0.0.1:%1$d)".formatted(first + 1)));
+            listed.withPropertyValues("processhub.cluster.port=" + (first + 1)).run((second) -> {
+                assertThat(indicator.health().getDetails()).doesNotContainKey("unreachedPeers");
+                assertThat(indicator(second).health().getDetails()).doesNotContainKey("unreachedPeers");
+            });
+        });
+    }
+
+    @Test
+    void aHubThatHasLostItsClusterIsDown() {
+        this.runner.run((context) -> {
+            context.getBean("processHubHazelcastInstance", HazelcastInstance.class).getLifecycleService().terminate();
+            HubHealthIndicator indicator = indicator(context);
+            await().untilAsserted(() -> assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN));
+            assertThat(indicator.health().getDetails().get("reason")).asString().contains("restart the application");
+        });
+    }
+
+    @Test
+    void aHubThatIsNotStartedYetIsOutOfService() {
+        this.runner.withUserConfiguration(EarlyHealthCheck.class)
+            .run((context) -> assertThat(context.getBean(EarlyHealthCheck.class).status)
+                .isEqualTo(Status.OUT_OF_SERVICE));
+    }
+
+    @Test
+    void aHubThatWasStoppedIsNotDown() {
+        this.runner.run((context) -> {
+            HubHealthIndicator indicator = indicator(context);
+            context.getSourceApplicationContext().stop();
+            assertThat(indicator.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+        });
+    }
+
+    @Test
+    void pausedMovesAreReported() {
+        this.runner.run((context) -> {
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            HubHealthIndicator indicator = indicator(context);
+            assertThat(indicator.health().getDetails()).doesNotContainKey("movesPaused");
+            hub.pauseMoves();
+            await().untilAsserted(() -> assertThat(indicator.health().getDetails()).containsEntry("movesPaused", true));
+            hub.resumeMoves();
+            await().untilAsserted(() -> assertThat(indicator.health().getDetails()).doesNotContainKey("movesPaused"));
+        });
+    }
+
+    @Test
+    void aHubThatWasDrainedIsNotDown() {
+        this.runner.run((context) -> {
+            context.getBean(Hub.class).drain().join();
+            HubHealthIndicator indicator = indicator(context);
+            await().until(() -> !context.getBean(Hub.class).isAlive());
+            assertThat(indicator.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+        });
+    }
+
+    @Test
+    void memberWithRepeatedlyFailingChildrenIsOutOfServiceWithReason() {
+        ApplicationContextRunner failing = this.runner.withUserConfiguration(Broken.class)
+            .withPropertyValues("processhub.children[0].id=a", "processhub.children[0].type=broken");
+        failing.run((context) -> {
+            HubHealthIndicator indicator = indicator(context);
+            await().untilAsserted(() -> assertThat(indicator.health().getStatus()).isEqualTo(Status.OUT_OF_SERVICE));
+            assertThat(indicator.health().getDetails())
+                .containsEntry("reason", "1 of 1 children on this member are parked or failing repeatedly")
+                .hasEntrySatisfying("restarting", (restarting) -> assertThat(restarting).asString()
+                    .contains("count=1", "children=[a]", "no such market"));
+            assertThat(new HubHealthIndicator(context.getBean(Hub.class), context.getBean(HubLifecycle.class)).health()
+                .getStatus()).isEqualTo(Status.UP);
+        });
+        this.runner.withPropertyValues("management.health.processhub.failing-share=2")
+            .run((context) -> assertThat(context).getFailure()
+                .rootCause()
+                .hasMessage("failing-share: 2.0 (expected: 0 to 1)"));
+    }
+
+    @Test
+    void hubWithoutQuorumIsOutOfServiceAndReportsVisibleMembers() {
+        withQuorumOfTwo().run((context) -> {
+            Health health = indicator(context).health();
+            assertThat(health.getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+            assertThat(health.getDetails()).containsEntry("visible", 1)
+                .containsEntry("required", 2)
+                .hasEntrySatisfying("reason", (reason) -> assertThat(reason).asString().startsWith("no quorum"));
+        });
+    }
+
+    @Test
+    void hubWithQuorumIsUpAndReportsVisibleMembers() {
+        withQuorumOfTwo().run((first) -> withQuorumOfTwo().run((second) -> withQuorumOfTwo().run((third) -> {
+            HubHealthIndicator indicator = indicator(first);
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+                Health health = indicator.health();
+                assertThat(health.getStatus()).isEqualTo(Status.UP);
+                assertThat(health.getDetails()).containsEntry("visible", 3).containsEntry("required", 2).hasSize(2);
+            });
+        })));
+    }
+
+    @Test
+    void indicatorCanBeDisabled() {
+        this.runner.withPropertyValues("management.health.processhub.enabled=false")
+            .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
+    }
+
+    @Test
+    void noIndicatorWhenHubIsDisabled() {
+        this.runner.withPropertyValues("processhub.enabled=false")
+            .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
+    }
+
+    @Test
+    void hubStartsWithoutHealthModule() {
+        this.runner.withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
+            .run((context) -> assertThat(context).hasNotFailed()
+                .hasSingleBean(Hub.class)
+                .doesNotHaveBean("processHubHealthContributor"));
+    }
+
+    /** Return a runner for a member that requires a quorum of two. */
+    private ApplicationContextRunner withQuorumOfTwo() {
+        return this.runner.withPropertyValues("processhub.cluster.join.mode=auto",
+                "processhub.partition-tolerance.strategy=static-quorum",
+                "processhub.partition-tolerance.static-quorum.quorum-size=2");
+    }
+
+    /** Return the indicator of the default hub. */
+    private static HubHealthIndicator indicator(ApplicationContext context) {
+        return indicator(context.getBean("processHubHealthContributor", CompositeHealthContributor.class));
+    }
+
+    private static HubHealthIndicator indicator(CompositeHealthContributor hubs) {
+        return (HubHealthIndicator) Objects.requireNonNull(hubs.getContributor("default"));
+    }
+
+    @HubProcess("broken")
+    static class Broken implements ChildProcess<Void> {
+
+        Broken() {
+            throw new IllegalStateException("no such market");
+        }
+
+        @Override
+        public void run(ChildContext<Void> child) {
+        }
+
+    }
+
+    /**
+     * Checks health after all singletons are created but before any lifecycle bean
+     * starts.
+     */
+    static class EarlyHealthCheck implements SmartInitializingSingleton {
+
+        private final CompositeHealthContributor hubs;
+
+        private Status status = Status.UNKNOWN;
+
+        EarlyHealthCheck(CompositeHealthContributor hubs) {
+            this.hubs = hubs;
+        }
+
+        @Override
+        public void afterSingletonsInstantiated() {
+            this.status = indicator(this.hubs).health().getStatus();
+        }
+
+    }
+
+}

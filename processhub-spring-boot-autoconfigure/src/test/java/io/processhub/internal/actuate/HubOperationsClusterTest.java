@@ -1,0 +1,275 @@
+package io.processhub.internal.actuate;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Scope;
+import io.processhub.support.ActuatorCluster;
+import io.processhub.support.WebMember;
+import io.processhub.support.WebMember.Response;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.actuate.audit.AuditEvent;
+
+import static io.processhub.support.ActuatorCluster.HUB;
+import static io.processhub.support.ActuatorCluster.encoded;
+import static io.processhub.support.ActuatorCluster.stateOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Tests the endpoint's write operations over HTTP, on three members with 10,000 children.
+ */
+class HubOperationsClusterTest {
+
+    @RegisterExtension
+    static final ActuatorCluster CLUSTER = new ActuatorCluster();
+
+    @Test
+    void writeOperationsAreRejectedByDefault() {
+        assertThat(CLUSTER.readOnly().post(HUB + "/stop", "{\"id\":\"c00000\"}").status()).isEqualTo(405);
+        assertThat(CLUSTER.readOnly().hub().find("c00000")).isPresent();
+    }
+
+    @Test
+    void stopRemovesChildAndIsAudited() {
+        CLUSTER.readOnly()
+            .hub()
+            .start(ChildSpec.of("victim", "idle", new WebMember.Idle.Args("t", 1)))
+            .join()
+            .orThrow();
+        await().until(() -> CLUSTER.writable().hub().find("victim").isPresent());
+        Response stopped = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
+        assertThat(stopped.status()).as(stopped.text()).isEqualTo(200);
+        assertThat(stopped.list("stoppedOn")).hasSize(1);
+        await().until(() -> CLUSTER.readOnly().hub().find("victim").isEmpty());
+        Response again = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
+        assertThat(again.status()).isEqualTo(404);
+        assertThat(again.detail()).isEqualTo("there is no child 'victim'");
+        List<AuditEvent> events = events("PROCESSHUB_STOP", "victim");
+        assertThat(events).hasSize(2);
+        assertThat(events.getFirst().getPrincipal()).isEqualTo("anonymous");
+        assertThat(events.getFirst().getData()).containsEntry("hub", "default").containsEntry("status", 200);
+        assertThat(events.getLast().getData()).containsEntry("status", 404)
+            .containsEntry("refused", "there is no child 'victim'");
+    }
+
+    @Test
+    void parkedChildCanBeRestarted() {
+        int before = restarts("parked");
+        Response answer = CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"parked\"}");
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            assertThat(restarts("parked")).isEqualTo(before + 2);
+            assertThat(stateOf(CLUSTER.readOnly(), "parked")).isEqualTo(Claim.State.FAILED);
+        });
+        assertThat(CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"nobody\"}").status()).isEqualTo(404);
+        assertThat(events("PROCESSHUB_RESTART", "parked")).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`',
+            textBlock = """
+                    400 | stop               | {}                 | id: not set (expected: the ID of a child)
+                    400 | reset-cluster-size | {}                 | members: not set (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": "two"} | members: two (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)
+                    400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, the number of visible members
+                    400 | drain              | {"member": "x"}    | member: x (expected: boot id
+                    400 | stop               | {"ids": "a"}       | ids: unknown parameter (expected: id); did you mean 'id'?
+                    400 | start              | {"id": "a"}        | type: not set (expected: a child type)
+                    400 | start              | {"id": "a", "type": "idel"} | idel
+                    400 | start              | {"id": "a", "type": "idle", "args": "{"} | a
+                    409 | start              | {"id": "c00001", "type": "doomed"} | already exists
+                    400 | weight             | {}                 | weight: not set (expected: a number greater than 0, at most 1000)
+                    400 | weight             | {"weight": 0}      | weight: 0.0 (expected: more than 0, at most 1000)
+                    404 | restrat            | {"id": "parked"}   | did you mean 'restart'?
+                    400 | move               | {"id": "c00001"}   | member: not set (expected: boot id
+                    404 | move               | {"id": "nobody", "member": "x"} | there is no child 'nobody'
+                    400 | move               | {"id": "c00001", "member": "x"} | member: x (expected: boot id
+                    """)
+    void invalidOperationReturnsProblemDetail(int status, String operation, String body, String detail) {
+        Response answer = CLUSTER.writable().post(HUB + "/" + operation, body);
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.detail()).contains(detail);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "{\"id\": ", "id=parked", "{'id': 'parked'}" })
+    void malformedJsonIsReportedAsInvalid(String body) {
+        Response answer = CLUSTER.writable().post(HUB + "/restart", body);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.type()).startsWith("application/problem+json");
+        assertThat(answer.detail()).startsWith("body: invalid JSON: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ["parked"]               | body: an array (expected: an object, such as {"id": "a"})
+            "parked"                 | body: a string (expected: an object
+            ""                       | body: an empty string (expected: an object
+            5                        | body: a number (expected: an object
+            true                     | body: a boolean (expected: an object
+            ` `                      | body: no content (expected: an object
+            null                     | id: not set (expected: the ID of a child)
+            ``                       | id: not set (expected: the ID of a child)
+            {"id": null}             | id: not set (expected: the ID of a child)
+            {"id": {"name": "a"}}    | id: an object (expected: a string)
+            {"id": ["parked"]}       | id: an array (expected: a string)
+            """)
+    void unexpectedJsonTypeIsReportedWithoutJavaTypeNames(String body, String detail) {
+        Response answer = CLUSTER.writable().post(HUB + "/restart", body);
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.detail()).startsWith(detail).doesNotContain("java", "Json");
+    }
+
+    @Test
+    void manualMoveSucceedsUnlessChildIsAlreadyOnTarget() {
+        String holder = CLUSTER.readOnly().hub().find("c00001").orElseThrow().claims().getFirst().member().value();
+        String target = CLUSTER.members()
+            .stream()
+            .map(WebMember::id)
+            .filter((id) -> !id.equals(holder))
+            .findFirst()
+            .orElseThrow();
+        Response moved = move("c00001", target);
+        assertThat(moved.status()).as(moved.text()).isEqualTo(200);
+        assertThat(moved.body().path("member").asString()).isEqualTo(target);
+        assertThat(CLUSTER.writable().hub().find("c00001").orElseThrow().claims().getFirst().member().value())
+            .isEqualTo(target);
+        await().untilAsserted(
+                () -> assertThat(CLUSTER.readOnly().get(HUB + "/child?id=c00001").body().path("why").asString())
+                    .contains("The child is on " + target, "assigns it to " + holder, "it was moved away manually",
+                            "after a rebalance"));
+        Response again = move("c00001", target);
+        assertThat(again.status()).isEqualTo(409);
+        assertThat(again.detail()).contains("the child is already on member " + target);
+        assertThat(events("PROCESSHUB_MOVE", "c00001")).hasSize(2)
+            .allSatisfy((event) -> assertThat(event.getData()).containsEntry("member", target));
+        assertThat(move("c00001", holder).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aChildIsStarted() {
+        Response started = CLUSTER.writable()
+            .post(HUB + "/start",
+                    "{\"id\": \"by hand\", \"type\": \"idle\", \"args\": \"{\\\"token\\\": \\\"t\\\", \\\"count\\\": 1}\", \"tags\": \"x, y\"}");
+        assertThat(started.status()).as(started.text()).isEqualTo(200);
+        assertThat(started.list("startedOn")).hasSize(1);
+        assertThat(CLUSTER.writable().hub().find("by hand").orElseThrow().spec().tags()).containsExactly("x", "y");
+        assertThat(CLUSTER.writable().post(HUB + "/stop", "{\"id\": \"by hand\"}").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aCordonedMemberKeepsItsChildrenAndTakesNoOthersUntilItIsUncordoned() {
+        // The target differs from the member that receives the request.
+        WebMember named = CLUSTER.members().get(1);
+        String body = "{\"member\": \"" + named.id() + "\"}";
+        int before = named.hub().children(Scope.LOCAL).size();
+        Response answer = CLUSTER.writable().post(HUB + "/cordon", body);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
+        await().until(() -> status(named.id()).equals("CORDONED"));
+        List<String> late = IntStream.range(0, 30).mapToObj((i) -> "late" + i).toList();
+        CLUSTER.readOnly()
+            .hub()
+            .startAll(late.stream().map((id) -> ChildSpec.of(id, "idle", new WebMember.Idle.Args("t", 1))).toList())
+            .join()
+            .orThrow();
+        assertThat(named.hub().children(Scope.LOCAL)).hasSize(before);
+        String kept = named.hub().children(Scope.LOCAL).getFirst().key().value();
+        assertThat(CLUSTER.readOnly().get(HUB + "/child?id=" + encoded(kept)).body().path("why").asString())
+            .contains("because that member is cordoned");
+        assertThat(CLUSTER.readOnly().get(HUB + "/plan?join=10.1.1.1:5701").body().path("losses").has(named.id()))
+            .isFalse();
+        assertThat(CLUSTER.writable().post(HUB + "/uncordon", body).status()).isEqualTo(202);
+        await().until(() -> status(named.id()).equals("UP"));
+        await().until(() -> named.hub().children(Scope.LOCAL).size() > before);
+        CLUSTER.readOnly().hub().stopAll(late).join().orThrow();
+        assertThat(CLUSTER.writable().context().getBean(WebMember.AuditRecorder.class).types())
+            .contains("PROCESSHUB_CORDON", "PROCESSHUB_UNCORDON");
+    }
+
+    @Test
+    void changingWeightChangesMembersShareOfChildren() {
+        // The target differs from the member that receives the request.
+        WebMember named = CLUSTER.members().get(1);
+        int before = named.hub().children(Scope.LOCAL).size();
+        Response answer = weight(0.5, named.id());
+        assertThat(answer.status()).as(answer.text()).isEqualTo(202);
+        assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
+        assertThat(answer.body().path("weight").asDouble()).isEqualTo(0.5);
+        await().until(() -> memberDetails(named.id()).path("weight").asDouble() == 0.5);
+        assertThat(memberDetails(CLUSTER.writable().id()).path("weight").asDouble()).isEqualTo(1);
+        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() < before * 3 / 4);
+        assertThat(weight(1, named.id()).status()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() == before);
+        assertThat(CLUSTER.writable().post(HUB + "/weight", "{\"weight\": 1}").body().path("member").asString())
+            .isEqualTo(CLUSTER.writable().id());
+        assertThat(CLUSTER.writable().context().getBean(WebMember.AuditRecorder.class).types())
+            .contains("PROCESSHUB_WEIGHT");
+    }
+
+    private static Response weight(double weight, String member) {
+        return CLUSTER.writable().post(HUB + "/weight", "{\"weight\": " + weight + ", \"member\": \"" + member + "\"}");
+    }
+
+    private static JsonNode memberDetails(String member) {
+        return CLUSTER.readOnly()
+            .get(HUB + "/members")
+            .list("members")
+            .filter((row) -> row.path("id").asString().equals(member))
+            .findFirst()
+            .orElseThrow();
+    }
+
+    private static String status(String member) {
+        return memberDetails(member).path("status").asString();
+    }
+
+    @Test
+    void rebalanceReturnsManuallyMovedChildren() {
+        String holder = holder("c00003");
+        String target = CLUSTER.members()
+            .stream()
+            .map(WebMember::id)
+            .filter((id) -> !id.equals(holder))
+            .findAny()
+            .orElseThrow();
+        assertThat(move("c00003", target).status()).isEqualTo(200);
+        assertThat(CLUSTER.writable().post(HUB + "/rebalance", "{}").status()).isEqualTo(202);
+        await().atMost(Duration.ofSeconds(30)).until(() -> holder("c00003").equals(holder));
+    }
+
+    private static String holder(String id) {
+        return CLUSTER.writable().hub().find(id).orElseThrow().claims().getFirst().member().value();
+    }
+
+    private static Response move(String id, String member) {
+        return CLUSTER.writable().post(HUB + "/move", "{\"id\": \"" + id + "\", \"member\": \"" + member + "\"}");
+    }
+
+    @Test
+    void theSizeOfTheClusterIsReset() {
+        assertThat(CLUSTER.writable().post(HUB + "/reset-cluster-size", "{\"members\": 3}").status()).isEqualTo(202);
+        assertThat(CLUSTER.writable().post(HUB + "/reset-cluster-size", "{\"members\": 9, \"force\": true}").status())
+            .isEqualTo(202);
+    }
+
+    private static int restarts(String id) {
+        return CLUSTER.readOnly().get(HUB + "/child?id=" + id).body().at("/replicas/0/restarts").asInt();
+    }
+
+    private static List<AuditEvent> events(String type, String id) {
+        return CLUSTER.writable().context().getBean(WebMember.AuditRecorder.class).of(type, id);
+    }
+
+}

@@ -1,0 +1,141 @@
+package io.processhub.internal.actuate;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.tracing.Span;
+import io.micrometer.tracing.Tracer;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
+import io.processhub.Member;
+import io.processhub.MessageReceiver;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests the tracing of calls to children with Brave. */
+class TracingJvmTest {
+
+    private static ConfigurableApplicationContext start(String... properties) {
+        return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+            .run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
+    }
+
+    private static String ask(ConfigurableApplicationContext context, String id, Span span) {
+        try (Tracer.SpanInScope _ = context.getBean(Tracer.class).withSpan(span)) {
+            return context.getBean(ProcessHubTemplate.class).ask(id, "who?", String.class).join();
+        }
+        finally {
+            span.end();
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void askAcrossJvmsPropagatesTrace(@TempDir Path directory) throws IOException {
+        TestCluster cluster = new TestCluster();
+        Process other = TestJvm.start(OtherJvm.class, List.of(), List.of(), directory.resolve("log"),
+                List.of(cluster.properties()));
+        try (ConfigurableApplicationContext here = start(cluster.properties())) {
+            ProcessHubTemplate hub = here.getBean(ProcessHubTemplate.class);
+            await().atMost(Duration.ofMinutes(2)).until(() -> hub.members().stream().filter(Member::isUp).count() == 2);
+            hub.startAll(IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("c" + i, "traced", null)).toList())
+                .join()
+                .orThrow();
+            String there = hub.children()
+                .stream()
+                .filter((row) -> !row.claims().getFirst().member().equals(hub.localMember().id()))
+                .findFirst()
+                .orElseThrow()
+                .key()
+                .value();
+            Span span = here.getBean(Tracer.class).nextSpan().name("test").start();
+            assertThat(ask(here, there, span)).isEqualTo(span.context().traceId() + " in " + other.pid());
+            await().untilAsserted(() -> assertThat(
+                    here.getBean(MeterRegistry.class).get("processhub.message.send").tag("hub", "default").timer())
+                .satisfies((timer) -> assertThat(timer.count()).isEqualTo(1)));
+        }
+        finally {
+            other.destroyForcibly().onExit().join();
+        }
+    }
+
+    @Test
+    void callsAreNotObservedWhenObservationIsDisabled() {
+        try (ConfigurableApplicationContext here = start(
+                new TestCluster().properties("management.observations.enable.processhub.message=false"))) {
+            here.getBean(ProcessHubTemplate.class).start(ChildSpec.of("c", "traced", null)).join().orThrow();
+            Span span = here.getBean(Tracer.class).nextSpan().name("test").start();
+            assertThat(ask(here, "c", span)).startsWith("nothing");
+            assertThat(here.getBean(MeterRegistry.class).find("processhub.message.send").timer()).isNull();
+        }
+    }
+
+    /**
+     * A second member, which exits when its standard input closes so that it cannot
+     * outlive the test.
+     */
+    static final class OtherJvm {
+
+        private OtherJvm() {
+        }
+
+        public static void main(String[] properties) throws IOException {
+            TracingJvmTest.start(properties);
+            int end = System.in.read();
+            Runtime.getRuntime().halt(Math.max(end, 0));
+        }
+
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import(Traced.class)
+    static class Application {
+
+    }
+
+    /** Replies with the current trace ID and process ID. */
+    @HubProcess("traced")
+    static class Traced implements ChildProcess<Void>, MessageReceiver<String> {
+
+        private final Tracer tracer;
+
+        Traced(Tracer tracer) {
+            this.tracer = tracer;
+        }
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.sleep(Duration.ofDays(1));
+        }
+
+        @Override
+        public Object receive(String message) {
+            Span span = this.tracer.currentSpan();
+            return ((span == null) ? "nothing" : span.context().traceId()) + " in " + ProcessHandle.current().pid();
+        }
+
+    }
+
+}

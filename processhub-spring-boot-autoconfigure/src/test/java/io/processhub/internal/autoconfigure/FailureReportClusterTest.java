@@ -1,0 +1,322 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.stream.Stream;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
+import io.processhub.support.TestCluster;
+import io.processhub.support.Ticker;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.FilterType;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
+
+/** Tests the failure reports of applications that cannot start. */
+@ExtendWith(OutputCaptureExtension.class)
+class FailureReportClusterTest {
+
+    private final TestCluster cluster = new TestCluster();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`',
+            textBlock = """
+                    unknown-strategy | 3:15 | 'processhub.distribution.strategy'         | 'consistant-hashing' | did you mean 'consistent-hashing'?
+                    negative-window  | 3:13 | 'processhub.restart.within'                | '-1s'                | PT-1S (expected: more than 0, at most 365 days)
+                    no-such-port     | 3:11 | 'processhub.cluster.port'                  | '99999'              | 99999 (expected: 1 to 65535)
+                    unknown-mode     | 3:11 | 'processhub.restart.mode'                  | 'always'             | (expected: permanent, transient, temporary)
+                    misspelt-mode    | 4:13 | 'processhub.cluster.join.mode'             | 'tpc'                | (expected: auto, single, tcp, discovery-client, kubernetes); did you mean 'tcp'?
+                    misspelt-option  | 4:16 | 'processhub.migration.hot-swap.handovr'    | 'true'               | There is no setting 'handovr' here (expected: retention, handover,
+                    misspelt-group   | 3:15 | 'processhub.migratoin.strategy'            | 'hot-swap'           | There is no setting 'migratoin' here; did you mean 'migration'?
+                    misspelt-store   | 3:12 | 'processhub.durability.store'              | 'jbdc'               | (expected: none, jdbc); did you mean 'jdbc'?
+                    unknown-type     | 5:13 | 'processhub.children[1].type'              | 'tiker'              | did you mean 'ticker'?
+                    refused-args     | 6:19 | 'processhub.children[0].args.interval'     | '-1s'                | PT-1S (expected: more than 0)
+                    unbindable-args  | 6:19 | processhub.children[0].args.interval       | "soon"               | 'soon' is not a valid duration
+                    misspelt-args    | 7:16 | 'processhub.children[0].args.cuont'        | '3'                  | Args has no property 'cuont' (expected: one of [interval, count]); did you mean 'count'?
+                    void-args        | 6:19 | 'processhub.children[0].args.interval'     | '1s'                 | The child type takes no arguments.
+                    same-id          | 4:12 | 'processhub.children[1].id'                | 'a'                  | Another child in the list has the same id.
+                    blank-id         | 3:12 | 'processhub.children[0].id'                | ' '                  | child id: blank
+                    quorum-size      | 4:35 | 'processhub.partition-tolerance.dynamic-quorum.quorum-size' | '101' | 101 (expected: 1 to 100 percent)
+                    no-factor        | 4:27 | 'processhub.redundancy.replication.factor' | 'all'                | all (expected: a number from 1 to 100, or cluster-size)
+                    no-model         | 4:26 | 'processhub.redundancy.replication.model'  | 'active-pasive'      | (expected: active-active, active-passive); did you mean 'active-passive'?
+                    no-unit          | 2:21 | 'processhub.shutdown-timeout'              | '60'                 | 60 without a unit is 60 ms (expected: a unit, such as 60s)
+                    yaml-id          | 3:12 | 'processhub.children[0].id'                | 'false'              | YAML parses NO as false (expected: quotes around it, "NO")
+                    wrong-place      | 2:13 | 'processhub.strategy'                      | 'majority-quorum'    | (expected: processhub.partition-tolerance.strategy)
+                    no-shutdown      | 3:39 | 'processhub.children[0].shutdown'          | '0s'                 | PT0S (expected: more than 0, at most 365 days)
+                    """)
+    void aReportNamesPropertyValueFileAndLine(String file, String place, String property, String value, String reason,
+            CapturedOutput output) {
+        failWith(file);
+        assertThat(output).contains("APPLICATION FAILED TO START", "[failures/" + file + ".yml] - " + place, property,
+                value, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            no-id   | 'processhub.children[0].id'             | not set (expected: 1 to 512 characters)
+            no-quorum-size | 'processhub.partition-tolerance.static-quorum.quorum-size' | not set (expected: 1 or more)
+            no-args | 'processhub.children[0].args.interval'  | null (expected: more than 0)
+            """)
+    void aReportNamesThePropertyThatIsNotSet(String file, String property, String reason, CapturedOutput output) {
+        failWith(file);
+        assertThat(output).contains("APPLICATION FAILED TO START", property, reason);
+    }
+
+    @Test
+    void misplacedSecretIsReportedWithoutItsValue(CapturedOutput output) {
+        failWith("secret");
+        assertThat(output)
+            .contains("APPLICATION FAILED TO START", "processhub.secret: There is no setting 'secret' here",
+                    "processhub.cluster.secret")
+            .doesNotContain("a-long-text");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            127.0.0.1:99999           | '127.0.0.1:99999' (expected: host:port, with a port from 1 to 65535)
+            127.0.0.1:5701,10.0.0.1:x | '10.0.0.1:x' (expected: host:port
+            127.0.0.1:5701,           | '' (expected: an address; check for an extra comma)
+            """)
+    void invalidMemberAddressIsReported(String members, String reason, CapturedOutput output) {
+        fail("processhub.cluster.join.members=" + members);
+        assertThat(output).contains("APPLICATION FAILED TO START", "processhub.cluster.join.members[", reason);
+    }
+
+    @Test
+    void anOccupiedPortIsNamed(CapturedOutput output) throws IOException {
+        int port = this.cluster.port();
+        try (ServerSocket socket = TestCluster.listen(port)) {
+            assertThat(socket.isBound()).isTrue();
+            fail("processhub.cluster.join.mode=tcp", "processhub.cluster.join.members=127.0.0.1:" + port);
+        }
+        assertThat(output).contains("APPLICATION FAILED TO START", "127.0.0.1, port " + port + ": it is in use.",
+                "processhub.cluster.port");
+    }
+
+    @Test
+    void duplicateTypeNameIsReportedWithBothClasses(CapturedOutput output) {
+        fail(OtherTicker.class);
+        assertThat(output).contains("APPLICATION FAILED TO START", "Two child types have the name 'ticker'",
+                Ticker.class.getName(), OtherTicker.class.getName(), "Give one of them another name");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Clerk       | Parameter 0 of constructor in
+            Scanning    | Parameter 0 of constructor in
+            FieldClerk  | Field desk in
+            ClerkMethod | Parameter 0 of method clerk in
+            Assistants  | Parameter 0 of constructor in
+            """)
+    void missingDependencyOfChildTypeFailsStartup(String nestedClass, String place, CapturedOutput output)
+            throws ClassNotFoundException {
+        fail(Class.forName(getClass().getName() + "$" + nestedClass));
+        assertThat(output).contains("APPLICATION FAILED TO START", place,
+                "required a bean of type '" + Desk.class.getName() + "' that could not be found");
+    }
+
+    @Test
+    void unsuitableHazelcastInstanceIsReportedWithMissingSettings(CapturedOutput output) {
+        fail(OwnInstance.class);
+        assertThat(output).contains("APPLICATION FAILED TO START",
+                "The hub cannot use the application's Hazelcast instance:", "hazelcast.shutdownhook.enabled",
+                "HigherEpochMergePolicy", "HazelcastConfigs.complete(config)", "@Bean(defaultCandidate = false)");
+    }
+
+    @Test
+    void conflictingTimeoutsAreReportedWithTheirValues(CapturedOutput output) {
+        fail("processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=3s");
+        assertThat(output).contains("APPLICATION FAILED TO START",
+                "The lease and failure detection settings conflict:" + System.lineSeparator() + "    - ",
+                "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 3s",
+                "Set processhub.cluster.heartbeat-timeout to 6s or more", "on all members");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = { LacksMethod.class, LacksClass.class })
+    void outdatedHazelcastIsReportedWithVersionProperty(Class<?> source, CapturedOutput output) {
+        fail(source);
+        assertThat(output).contains("APPLICATION FAILED TO START", "Hazelcast 5.5 to 5.7",
+                "is on the class path, but it lacks", "<hazelcast.version>5.7.0</hazelcast.version>");
+    }
+
+    @Test
+    void unrelatedMissingClassIsLeftToBoot(CapturedOutput output) {
+        fail(LacksOther.class);
+        assertThat(output).doesNotContain("hazelcast.version");
+    }
+
+    @Test
+    void failedStartupShutsDownHazelcastMember() {
+        fail(OwnInstance.class);
+        assertThat(Hazelcast.getAllHazelcastInstances())
+            .noneMatch((instance) -> instance.getConfig().getClusterName().equals(this.cluster.name()));
+    }
+
+    /** Start with only this file, because command-line properties would override it. */
+    private static void failWith(String file) {
+        run(List.of(Application.class), "spring.config.location=classpath:failures/" + file + ".yml");
+    }
+
+    private void fail(Class<?> source) {
+        run(List.of(Application.class, source), this.cluster.properties());
+    }
+
+    private void fail(String... properties) {
+        run(List.of(Application.class), this.cluster.properties(properties));
+    }
+
+    private static void run(List<Class<?>> sources, String... properties) {
+        String[] arguments = Stream.of(properties).map((line) -> "--" + line).toArray(String[]::new);
+        SpringApplicationBuilder application = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
+            .web(WebApplicationType.NONE);
+        assertThatException().isThrownBy(() -> application.run(arguments).close());
+    }
+
+    @PlainApplication
+    @Import({ Ticker.class, Idle.class })
+    static class Application {
+
+    }
+
+    @HubProcess("idle")
+    static class Idle implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) {
+        }
+
+    }
+
+    /** A dependency for which no bean is defined. */
+    interface Desk {
+
+    }
+
+    @HubProcess("clerk")
+    static class Clerk extends Idle {
+
+        Clerk(Desk desk) {
+        }
+
+    }
+
+    @ComponentScan(useDefaultFilters = false,
+            includeFilters = @ComponentScan.Filter(type = FilterType.ASSIGNABLE_TYPE, classes = Clerk.class))
+    static class Scanning {
+
+    }
+
+    @HubProcess("field-clerk")
+    static class FieldClerk extends Idle {
+
+        @Autowired
+        Desk desk;
+
+    }
+
+    static class ClerkMethod {
+
+        @Bean
+        @HubProcess("clerk")
+        ChildProcess<Void> clerk(Desk desk) {
+            return (child) -> {
+            };
+        }
+
+    }
+
+    /** A child type whose missing dependency is transitive. */
+    @Import({ Assistants.Assistant.class, Assistants.Boss.class })
+    static class Assistants {
+
+        @Scope("prototype")
+        static class Assistant {
+
+            Assistant(Desk desk) {
+            }
+
+        }
+
+        @HubProcess("boss")
+        static class Boss extends Idle {
+
+            Boss(Assistant assistant) {
+            }
+
+        }
+
+    }
+
+    @HubProcess("ticker")
+    static class OtherTicker implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) {
+        }
+
+    }
+
+    static class LacksMethod {
+
+        @Bean
+        Object lacking() {
+            throw new NoSuchMethodError("'com.hazelcast.config.Config com.hazelcast.config.Config.setNew(boolean)'");
+        }
+
+    }
+
+    static class LacksClass {
+
+        @Bean
+        Object lacking() {
+            throw new NoClassDefFoundError("com/hazelcast/config/NewConfig");
+        }
+
+    }
+
+    static class LacksOther {
+
+        @Bean
+        Object lacking() {
+            throw new NoClassDefFoundError("com/example/Other");
+        }
+
+    }
+
+    static class OwnInstance {
+
+        @Bean
+        HazelcastInstance hazelcast(@Value("${processhub.cluster.name}") String name) {
+            Config config = new Config().setClusterName(name);
+            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
+            return Hazelcast.newHazelcastInstance(config);
+        }
+
+    }
+
+}

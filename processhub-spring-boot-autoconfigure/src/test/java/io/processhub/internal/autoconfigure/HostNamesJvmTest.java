@@ -1,0 +1,100 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.processhub.support.MemberJvms;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Members with their own bind addresses that list each other by host name. The JVMs
+ * resolve names from a file that the test changes.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+class HostNamesJvmTest {
+
+    private static final int CHILDREN = 20;
+
+    @Test
+    void membersMeetWhenANameResolvesLateAndWhenItsAddressChanges(@TempDir Path directory) throws Exception {
+        try (MemberJvms members = new MemberJvms(directory)) {
+            Path hosts = members.write("hosts", "");
+            start(members, hosts, "one", "127.0.0.11", "test.children=" + CHILDREN);
+            Process two = start(members, hosts, "two", "127.0.0.12");
+            members.awaitRunning(CHILDREN, "one");
+            members.awaitUp("two");
+            assertThat(members.log("one")).containsOnlyOnce("has reached none of its peers")
+                .contains("two.test:" + members.cluster.port() + " (unknown host)");
+
+            members.write("hosts", "127.0.0.11 one.test\n127.0.0.12 two.test\n");
+            members.awaitRunning(CHILDREN, "one", "two");
+            await().atMost(TestApplications.LONG).until(() -> members.log("one").contains("has now reached its peers"));
+
+            two.destroy();
+            members.awaitRunning(CHILDREN, "one");
+            members.write("hosts", "127.0.0.11 one.test\n127.0.0.13 two.test\n");
+            start(members, hosts, "moved", "two.test");
+            members.awaitRunning(CHILDREN, "one", "moved");
+            assertThat(members.log("moved")).contains("runs on 127.0.0.13:").doesNotContain("WARN ");
+            assertThat(members.recorder.violations()).noneMatch((fault) -> fault.contains("runs twice"));
+        }
+    }
+
+    /**
+     * Hazelcast decides by the addresses which cluster starts the merge, so both orders
+     * are tried.
+     */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({ "127.0.0.11, 127.0.0.12", "127.0.0.12, 127.0.0.11" })
+    void membersMeetIfOnlyOneCanResolveTheOther(String first, String second, @TempDir Path directory) throws Exception {
+        try (MemberJvms members = new MemberJvms(directory)) {
+            start(members, members.write("none", ""), "one", first, "test.children=" + CHILDREN);
+            start(members, members.write("hosts", ""), "two", second);
+            members.awaitRunning(CHILDREN, "one");
+            members.awaitUp("two");
+            members.write("hosts", first + " one.test\n");
+            members.awaitRunning(CHILDREN, "one", "two");
+        }
+    }
+
+    /** As in a scaled Compose service or a headless Kubernetes service. */
+    @Tag("long")
+    @Test
+    void oneNameCanStandForAllMembers(@TempDir Path directory) throws Exception {
+        try (MemberJvms members = new MemberJvms(directory)) {
+            Path hosts = members.write("hosts", "127.0.0.11 one.test\n127.0.0.12 one.test\n");
+            start(members, hosts, "one", "127.0.0.11", "test.children=" + CHILDREN);
+            members.awaitRunning(CHILDREN, "one");
+            start(members, hosts, "two", "127.0.0.12");
+            members.awaitRunning(CHILDREN, "one", "two");
+            assertThat(members.log("two")).doesNotContain("has reached none of its peers");
+        }
+    }
+
+    private static Process start(MemberJvms members, Path hosts, String name, String bindAddress, String... more)
+            throws IOException {
+        String peers = "one.test:%1$d,two.test:%1$d".formatted(members.cluster.port());
+        String[] properties = Stream
+            .concat(Stream.of(more),
+                    Stream.of("processhub.cluster.bind-address=" + bindAddress,
+                            "processhub.cluster.join.members=" + peers))
+            .toArray(String[]::new);
+        return members.start(name, List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0",
+                "-Dsun.net.inetaddr.negative.ttl=0"), Map.of(), properties);
+    }
+
+}

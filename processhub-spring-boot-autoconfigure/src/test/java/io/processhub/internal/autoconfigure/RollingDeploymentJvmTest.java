@@ -1,0 +1,142 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+import io.processhub.support.DeployedApplication;
+import io.processhub.support.DeploymentRecorder;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Replaces one version of an application with another, one member JVM at a time, and then
+ * rolls back.
+ */
+@Tag("long")
+class RollingDeploymentJvmTest {
+
+    private static final int CHILDREN = 200;
+
+    private static final List<String> FIRST = List.of("spring.application.version=1",
+            "processhub.children[0].id=listed", "processhub.children[0].type=counter",
+            "processhub.children[0].args.step=1", "processhub.children[1].id=dropped",
+            "processhub.children[1].type=counter", "processhub.children[1].args.step=1",
+            "processhub.restart.max-restarts=10");
+
+    private static final List<String> SECOND = List.of("spring.application.version=2", "spring.profiles.active=v2",
+            "processhub.children[0].id=listed", "processhub.children[0].type=counter",
+            "processhub.children[0].args.step=2", "processhub.children[1].id=new", "processhub.children[1].type=report",
+            "processhub.restart.max-restarts=20");
+
+    private final TestCluster cluster = new TestCluster();
+
+    private final Deque<Process> members = new ArrayDeque<>();
+
+    private final DeploymentRecorder recorder = new DeploymentRecorder();
+
+    private int count;
+
+    RollingDeploymentJvmTest() throws IOException {
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        this.members.forEach(Process::destroyForcibly);
+        this.recorder.close();
+    }
+
+    private String start(Path logs, List<String> version, String... more) throws IOException {
+        String name = "m" + ++this.count;
+        List<String> properties = new ArrayList<>(List.of(this.cluster.properties(more)));
+        properties.addAll(version);
+        properties.addAll(List.of("spring.main.web-application-type=none", "spring.application.name=shop",
+                "test.member=" + name, "test.witness=" + this.recorder.port(), "processhub.sources.interval=1s",
+                "processhub.sources.stop-unlisted=true", "processhub.migration.strategy=hot-swap",
+                "processhub.migration.hot-swap.handover=true"));
+        this.members.add(TestJvm.start(DeployedApplication.class, List.of("-Xshare:auto"), List.of(),
+                logs.resolve(name + ".log"), properties.stream().map((property) -> "--" + property).toList()));
+        return name;
+    }
+
+    private void awaitUp(String member) {
+        await().atMost(TestApplications.LONG).until(() -> this.recorder.isUp(member));
+    }
+
+    /**
+     * Replace both members. Each old member is terminated after its replacement is up.
+     */
+    private void replaceAll(Path logs, List<String> version) throws Exception {
+        for (int i = 0; i < 2; i++) {
+            awaitUp(start(logs, version));
+            this.members.getFirst().destroy();
+            assertThat(this.members.removeFirst().waitFor(30, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    private void awaitVersion(String version, Map<String, Integer> listed) {
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            Map<String, DeploymentRecorder.RunningChild> running = this.recorder.running();
+            assertThat(running).hasSize(CHILDREN + 2);
+            assertThat(running.values()).allMatch((work) -> work.version().equals(version));
+            listed.forEach((id, step) -> assertThat(running.get(id)).as(id)
+                .extracting(DeploymentRecorder.RunningChild::step)
+                .isEqualTo(step));
+        });
+    }
+
+    /** Return the number of children by how often they moved. */
+    private Map<Integer, Long> moves() {
+        Map<Integer, Long> moves = this.recorder.takeMoves()
+            .entrySet()
+            .stream()
+            .filter((child) -> child.getKey().startsWith("c-"))
+            .collect(Collectors.groupingBy(Map.Entry::getValue, TreeMap::new, Collectors.counting()));
+        System.out.println("children by the number of their moves: " + moves);
+        return moves;
+    }
+
+    @Test
+    void childrenMoveOnceDuringUpgradeAndOnceDuringRollback(@TempDir Path logs) throws Exception {
+        try {
+            awaitUp(start(logs, FIRST));
+            awaitUp(start(logs, FIRST, "test.children=" + CHILDREN));
+            awaitVersion("1", Map.of("listed", 1, "dropped", 1));
+            this.recorder.takeMoves();
+
+            replaceAll(logs, SECOND);
+            awaitVersion("2", Map.of("listed", 2, "new", 0));
+            assertThat(moves()).containsOnlyKeys(1);
+
+            this.recorder.reset("dropped");
+            replaceAll(logs, FIRST);
+            awaitVersion("1", Map.of("listed", 1, "dropped", 1));
+            assertThat(moves()).containsOnlyKeys(1);
+            assertThat(this.recorder.violations()).isEmpty();
+        }
+        catch (Throwable ex) {
+            for (int i = 1; i <= this.count; i++) {
+                System.out.println("--- m" + i + "\n" + Files.readString(logs.resolve("m" + i + ".log")));
+            }
+            throw ex;
+        }
+    }
+
+}

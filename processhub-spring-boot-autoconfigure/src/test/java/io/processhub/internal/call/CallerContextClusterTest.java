@@ -1,0 +1,86 @@
+package io.processhub.internal.call;
+
+import java.time.Duration;
+import java.util.Locale;
+
+import io.micrometer.context.ContextRegistry;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Test;
+import org.slf4j.MDC;
+
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the propagation of the caller's thread-local context to a child. */
+class CallerContextClusterTest {
+
+    private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+
+    private static final ThreadLocal<Locale> LANGUAGE = new ThreadLocal<>();
+
+    @Test
+    void stringsPropagateToAnyMemberAndOtherObjectsOnlyLocally() {
+        ContextRegistry.getInstance()
+            .registerThreadLocalAccessor("tenant", TENANT)
+            .registerThreadLocalAccessor("language", LANGUAGE);
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+            .properties("spring.main.web-application-type=none")
+            .start(2)) {
+            cluster.hub().start(ChildSpec.of("a", Listener.class)).join().orThrow();
+            TestMember near = cluster.awaitRunning("a");
+            MDC.put("request", "17");
+            TENANT.set("acme");
+            LANGUAGE.set(Locale.FRENCH);
+            for (TestMember caller : cluster.members()) {
+                assertThat(ask(caller)).isEqualTo("17 acme " + ((caller == near) ? "fr" : null));
+            }
+            MDC.remove("request");
+            TENANT.remove();
+            LANGUAGE.remove();
+            assertThat(ask(near)).isEqualTo("null null null");
+        }
+        finally {
+            MDC.remove("request");
+            TENANT.remove();
+            LANGUAGE.remove();
+            ContextRegistry.getInstance().removeThreadLocalAccessor("tenant");
+            ContextRegistry.getInstance().removeThreadLocalAccessor("language");
+        }
+    }
+
+    private static String ask(TestMember member) {
+        return member.hub().ask("a", "what do you know?", String.class).join();
+    }
+
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    @Import(Listener.class)
+    static class Application {
+
+    }
+
+    @HubProcess("listener")
+    static class Listener implements ChildProcess<Void>, MessageReceiver<String> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.sleep(Duration.ofDays(1));
+        }
+
+        @Override
+        public Object receive(String message) {
+            return MDC.get("request") + " " + TENANT.get() + " " + LANGUAGE.get();
+        }
+
+    }
+
+}

@@ -1,0 +1,63 @@
+package io.processhub.internal.coordination;
+
+import java.util.List;
+
+import io.processhub.Member;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.CoordinatorHarness.A;
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the hello handshake, including several members that join at once. */
+class MembershipHandshakeTest {
+
+    private static final Member C = CoordinatorHarness.member("c");
+
+    private static CoordinatorInput hello(Member member) {
+        return new CoordinatorInput.Received(new Message.Hello(member, true, false, false, false));
+    }
+
+    private static List<ProcessHubEvent> published(CoordinatorHarness one) {
+        return one.take(Effect.PublishEvent.class).stream().map(Effect.PublishEvent::event).toList();
+    }
+
+    @Test
+    void membersThatJoinTogetherCauseOneRedistribution() {
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.nodes(A, B, C);
+        one.takeAll();
+        one.receive(hello(B), hello(C));
+        assertThat(published(one)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
+                new ProcessHubEvent.MemberJoined(C),
+                new ProcessHubEvent.RedistributionStarted(List.of(B.id(), C.id()), List.of()));
+    }
+
+    @Test
+    void memberThatJoinsAndLeavesWithinOneBatchIsStillPublished() {
+        CoordinatorHarness one = CoordinatorHarness.alone();
+        one.nodes(A, B);
+        one.takeAll();
+        one.receive(hello(B), new CoordinatorInput.NodesChanged(A.node(), List.of(A.node())));
+        assertThat(published(one)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
+                new ProcessHubEvent.MemberLeft(B));
+    }
+
+    /**
+     * A membership change cancels move requests, but only those that were made before it.
+     */
+    @Test
+    void childCanBeMovedToAMemberThatHasJustJoined() {
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        one.nodes(A, B);
+        one.takeAll();
+        one.receive(hello(B), new CoordinatorInput.Move(1, CoordinatorHarness.spec(0).key(), B.id()));
+        one.moveAll(B);
+        assertThat(one.take(Effect.CompleteMove.class)).containsExactly(new Effect.CompleteMove(1, null));
+    }
+
+}

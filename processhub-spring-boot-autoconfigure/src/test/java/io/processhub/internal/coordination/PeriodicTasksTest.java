@@ -1,0 +1,62 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.ChildRecord;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Message;
+import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.spec;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the periodic tasks of an idle member. */
+class PeriodicTasksTest {
+
+    private static final Duration SYNC_INTERVAL = new PubSub().syncInterval();
+
+    private final CoordinatorHarness one = CoordinatorHarness.withB();
+
+    /** Skip the second synchronization that follows a join. */
+    @BeforeEach
+    void letThemSettle() {
+        this.one.tickAfter(HubSettings.RETRY_DELAY);
+        this.one.takeAll();
+    }
+
+    @Test
+    void resendsHelloPeriodically() {
+        for (int i = 0; i < 3; i++) {
+            this.one.tickAfter(HubSettings.HELLO_INTERVAL);
+            assertThat(this.one.sent(B, Message.Hello.class)).hasSize(1)
+                .allSatisfy((hello) -> assertThat(hello.reply()).isFalse());
+            this.one.takeAll();
+        }
+    }
+
+    @Test
+    void comparesItsViewWithOtherMembersAndTheMapPeriodically() {
+        for (int i = 0; i < 3; i++) {
+            this.one.tickAfter(SYNC_INTERVAL);
+            assertThat(this.one.sent(B, Message.Digest.class)).hasSize(1);
+            assertThat(this.one.take(Effect.ScanMap.class)).hasSize(1);
+            this.one.takeAll();
+        }
+    }
+
+    @Test
+    void purgesTombstonesOnlyAfterTheRetentionPeriod() {
+        long stopped = this.one.now().toEpochMilli();
+        this.one.receive(new Message.Records(List.of(new ChildRecord(spec(0), 10, 2, List.of(), 7, stopped))));
+        this.one.tickAfter(HubSettings.TOMBSTONE_RETENTION.minus(SYNC_INTERVAL));
+        assertThat(this.one.view().get(spec(0).key())).isNotNull();
+        this.one.tickAfter(SYNC_INTERVAL.multipliedBy(2));
+        assertThat(this.one.view().get(spec(0).key())).isNull();
+    }
+
+}

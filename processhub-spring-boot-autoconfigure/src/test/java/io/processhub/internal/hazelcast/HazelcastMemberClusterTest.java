@@ -1,0 +1,295 @@
+package io.processhub.internal.hazelcast;
+
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.ServerSocketEndpointConfig;
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.version.MemberVersion;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.hazelcast.map.HigherEpochMergePolicy;
+import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.support.HazelcastMembers;
+import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+class HazelcastMemberClusterTest {
+
+    @Test
+    void portInUseIsReportedAndNothingLeaks() throws IOException {
+        int port = FreePorts.first(1);
+        HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 10)
+            .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port));
+        try (ServerSocket taken = HazelcastMembers.listen(port)) {
+            assertFailsCleanly(settings, "127.0.0.1, port " + port + ": it is in use");
+            assertThat(taken.isBound()).isTrue();
+        }
+    }
+
+    @Test
+    void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
+        int port = FreePorts.first(2);
+        HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
+        try (ServerSocket first = HazelcastMembers.listen(port);
+                ServerSocket second = HazelcastMembers.listen(port + 1)) {
+            assertFailsCleanly(settings, "127.0.0.1: all ports from " + port + " to " + (port + 1) + " are in use");
+            assertThat(first.isBound() && second.isBound()).isTrue();
+        }
+    }
+
+    private static void assertFailsCleanly(HazelcastSettings settings, String message) {
+        Set<HazelcastInstance> running = Hazelcast.getAllHazelcastInstances();
+        Set<String> before = instancesWithThreads();
+        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> HazelcastMember.start(settings))
+            .withMessageContaining(message);
+        assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(running);
+        await().atMost(Duration.ofSeconds(10))
+            .untilAsserted(() -> assertThat(before).containsAll(instancesWithThreads()));
+    }
+
+    /**
+     * Return the names of the instances that have threads. Cached contexts of other tests
+     * may still run members in this JVM.
+     */
+    private static Set<String> instancesWithThreads() {
+        return Thread.getAllStackTraces()
+            .keySet()
+            .stream()
+            .map((thread) -> thread.getName().split("\\."))
+            .filter((parts) -> parts[0].equals("hz") && parts.length > 1)
+            .map((parts) -> parts[1])
+            .collect(Collectors.toSet());
+    }
+
+    @Test
+    void nonLocalBindAddressIsNotReportedAsPortInUse() {
+        Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FreePorts.first(1), 1));
+        endpoint(config).getInterfaces().clear().addInterface("192.0.2.1").setEnabled(true);
+        Set<HazelcastInstance> running = Hazelcast.getAllHazelcastInstances();
+        assertThatThrownBy(() -> HazelcastMember.start(config)).isNotInstanceOf(HubStartException.class);
+        assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(running);
+    }
+
+    @Test
+    void singleModeMemberJoinsNoCluster() {
+        try (HazelcastMembers others = new HazelcastMembers(1)) {
+            HazelcastSettings alone = others.settings.withJoin(HazelcastSettings.Join.SINGLE, List.of());
+            HazelcastInstance member = HazelcastMember.start(alone);
+            try {
+                assertThat(member.getCluster().getMembers()).hasSize(1);
+            }
+            finally {
+                member.getLifecycleService().terminate();
+            }
+        }
+    }
+
+    @Test
+    void membersJoinOverIpv6() {
+        HazelcastSettings settings = HazelcastSettings.DEFAULT;
+        int port = FreePorts.first(2);
+        settings = new HazelcastSettings("six-" + port, "::1", port, 2, settings.join(), List.of(), 1,
+                settings.heartbeatInterval(), settings.heartbeatTimeout(), settings.mergeInterval(),
+                settings.callTimeout(), settings.shutdownTimeout());
+        List<HazelcastInstance> members = new ArrayList<>();
+        try {
+            members.add(HazelcastMember.start(settings));
+            members.add(HazelcastMember.start(settings));
+            assertThat(members).allSatisfy((member) -> assertThat(member.getCluster().getMembers()).hasSize(2));
+            assertThat(new HazelcastCluster(members.getFirst(), "hub").address())
+                .isEqualTo("[0:0:0:0:0:0:0:1]:" + port);
+        }
+        finally {
+            members.forEach((member) -> member.getLifecycleService().terminate());
+        }
+    }
+
+    /**
+     * The silent socket stands for a web server, or for a member suspended by a debugger.
+     */
+    @Test
+    void silentListenerDoesNotBlockStartup() throws IOException {
+        int port = FreePorts.first(2);
+        try (ServerSocket silent = HazelcastMembers.listen(port)) {
+            HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("beside-" + port)
+                .withPorts(port + 1, 1)
+                .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1)));
+            long begin = System.nanoTime();
+            HazelcastMember.start(settings).getLifecycleService().terminate();
+            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
+            assertThat(silent.isBound()).isTrue();
+        }
+    }
+
+    @Test
+    void membersThatKnowEachOthersAddressesJoin() {
+        int port = FreePorts.first(2);
+        HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("listed-" + port)
+            .withPorts(port, 1)
+            .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1)));
+        List<HazelcastInstance> members = new ArrayList<>();
+        try {
+            members.add(HazelcastMember.start(settings));
+            members.add(HazelcastMember.start(settings.withPorts(port + 1, 1)));
+            assertThat(members.getLast().getCluster().getMembers()).hasSize(2);
+        }
+        finally {
+            members.forEach((member) -> member.getLifecycleService().terminate());
+        }
+    }
+
+    /**
+     * The second member has to merge into the first, but does not scan the first one's
+     * port.
+     */
+    @Test
+    void localMembersMergeWhenOnlyOneScansPortOfTheOther() {
+        int port = FreePorts.first(5);
+        HazelcastSettings settings = HazelcastSettings.DEFAULT;
+        settings = new HazelcastSettings("apart-" + port, settings.bindAddress(), port, 5, settings.join(), List.of(),
+                1, settings.heartbeatInterval(), settings.heartbeatTimeout(), Duration.ofSeconds(1),
+                settings.callTimeout(), settings.shutdownTimeout());
+        List<HazelcastInstance> members = new ArrayList<>();
+        try {
+            members.add(HazelcastMember.start(settings));
+            members.add(HazelcastMember.start(settings.withPorts(port + 2, 3)));
+            await().atMost(Duration.ofSeconds(60))
+                .until(() -> members.stream().allMatch((one) -> one.getCluster().getMembers().size() == 2));
+        }
+        finally {
+            members.forEach((member) -> member.getLifecycleService().terminate());
+        }
+    }
+
+    /** The gadget uses Java serialization, as an attacker's payload would. */
+    @Test
+    void arbitraryClassesAreNotDeserialized() {
+        try (HazelcastMembers members = new HazelcastMembers(2)) {
+            members.get(0).<Integer, Object>getMap("anything").put(1, new Gadget());
+            assertThatThrownBy(() -> members.get(1).<Integer, Object>getMap("anything").get(1))
+                .hasStackTraceContaining("Resolving class " + Gadget.class.getName() + " is not allowed");
+            assertThat(Gadget.deserialized).isFalse();
+        }
+    }
+
+    @Test
+    void hazelcastAndJdkExceptionsAreDeserialized() {
+        try (HazelcastMembers members = new HazelcastMembers(1)) {
+            members.get(0).<Integer, Object>getMap("anything").put(1, new IllegalStateException("text"));
+            assertThat(members.get(0).<Integer, Object>getMap("anything").get(1))
+                .isInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    void embeddedMemberMeetsAllRequirements() {
+        try (HazelcastMembers members = new HazelcastMembers(1)) {
+            assertThat(HazelcastRequirements.missingFrom(members.get(0))).isEmpty();
+            assertThat(HazelcastRequirements.versionWarning(members.get(0))).isNull();
+        }
+    }
+
+    @Test
+    void unmetRequirementsOfExternalInstanceAreListed() {
+        HazelcastInstance foreign = HazelcastMember.start(externalConfig());
+        try {
+            assertThat(HazelcastRequirements.missingFrom(foreign)).hasSize(5)
+                .anyMatch((sentence) -> sentence.contains("serialization factory is not registered"))
+                .anyMatch((sentence) -> sentence.contains("hazelcast.shutdownhook.enabled to false"))
+                .anyMatch((sentence) -> sentence.contains(HigherEpochMergePolicy.class.getName()))
+                .anyMatch((sentence) -> sentence.contains(NewerStateMergePolicy.class.getName()))
+                .anyMatch((sentence) -> sentence.contains("OBJECT"));
+        }
+        finally {
+            foreign.getLifecycleService().terminate();
+        }
+    }
+
+    @Test
+    void completedExternalConfigurationMeetsAllRequirements() {
+        HazelcastInstance foreign = HazelcastMember.start(HazelcastConfigs.complete(externalConfig()));
+        try {
+            assertThat(HazelcastRequirements.missingFrom(foreign)).isEmpty();
+        }
+        finally {
+            foreign.getLifecycleService().terminate();
+        }
+    }
+
+    @Test
+    void completionPreservesApplicationSettings() {
+        MapConfig own = new MapConfig(HazelcastConfigs.registryName("*")).setBackupCount(3)
+            .setInMemoryFormat(InMemoryFormat.OBJECT);
+        Config config = HazelcastConfigs.complete(externalConfig().addMapConfig(own));
+        assertThat(config.findMapConfig(HazelcastConfigs.registryName("feeds")).getBackupCount()).isEqualTo(3);
+        assertThat(HazelcastConfigs.complete(config).getMapConfigs()).hasSameSizeAs(config.getMapConfigs());
+    }
+
+    @Test
+    void onlyVersionsOutsideTheTestedRangeCauseAWarning() {
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 4, 1))).contains("5.4.1 is older");
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 5, 0))).isNull();
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 7, 3))).isNull();
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 8, 0))).contains("5.8.0 is newer",
+                "5.5 to 5.7");
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(6, 0, 0))).contains("6.0.0 is newer");
+    }
+
+    @Test
+    void invalidSettingsAreRejected() {
+        assertThatIllegalArgumentException().isThrownBy(() -> HazelcastSettings.DEFAULT.withPorts(70_000, 1))
+            .withMessage("port: 70000 (expected: 1 to 65535)");
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> HazelcastSettings.DEFAULT.withJoin(HazelcastSettings.Join.TCP, List.of()))
+            .withMessageContaining("members");
+    }
+
+    private static Config externalConfig() {
+        Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT);
+        Config foreign = new Config();
+        foreign.setAdvancedNetworkConfig(config.getAdvancedNetworkConfig());
+        foreign.getAdvancedNetworkConfig().getJoin().getTcpIpConfig().setEnabled(false);
+        endpoint(foreign).setPort(FreePorts.first(1));
+        return foreign.setProperty("hazelcast.logging.type", "slf4j")
+            .setProperty("hazelcast.phone.home.enabled", "false")
+            .setProperty("hazelcast.socket.bind.any", "false");
+    }
+
+    private static ServerSocketEndpointConfig endpoint(Config config) {
+        return (ServerSocketEndpointConfig) Objects
+            .requireNonNull(config.getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER));
+    }
+
+    static final class Gadget implements Serializable {
+
+        static boolean deserialized;
+
+        private void readObject(ObjectInputStream in) {
+            deserialized = true;
+        }
+
+    }
+
+}

@@ -1,0 +1,87 @@
+package io.processhub.internal.hazelcast;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.partition.impl.PartitionDataSerializerHook;
+import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
+import com.hazelcast.internal.server.OperationPacketFilter;
+import com.hazelcast.test.PacketFiltersUtil;
+import com.hazelcast.test.TestHazelcastInstanceFactory;
+import io.processhub.ChildKey;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.protocol.RegistryCommand;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.awaitility.Awaitility.await;
+
+/** Tests a brief network failure while partitions are migrating to a joining member. */
+class LostMigrationClusterTest {
+
+    private static final Duration SOON = Duration.ofSeconds(40);
+
+    /**
+     * The number of concurrent partition migrations. Some of these partitions hold
+     * children.
+     */
+    private static final int CONCURRENT_MIGRATIONS = 10;
+
+    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
+
+    private final AtomicInteger lost = new AtomicInteger();
+
+    @AfterEach
+    void stop() {
+        this.factory.terminateAll();
+    }
+
+    @Test
+    void registryAcceptsCommandsSoonAfterLostMigrations() {
+        HazelcastInstance oldest = start();
+        HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub");
+        List<RegistryCommand> commands = IntStream.range(0, 1000)
+            .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
+            .toList();
+        await().atMost(SOON).until(() -> succeeds(map, commands));
+        PacketFiltersUtil.setCustomFilter(oldest, new LosesFirstMigrations());
+        start();
+        await().atMost(SOON).until(() -> this.lost.get() >= CONCURRENT_MIGRATIONS);
+        await().atMost(SOON).until(() -> succeeds(map, commands));
+    }
+
+    private HazelcastInstance start() {
+        return this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT));
+    }
+
+    private static boolean succeeds(HazelcastRegistryMap map, List<RegistryCommand> commands) throws Exception {
+        return map.apply(commands)
+            .toCompletableFuture()
+            .handle((rows, failure) -> failure == null)
+            .get(30, TimeUnit.SECONDS);
+    }
+
+    private final class LosesFirstMigrations extends OperationPacketFilter {
+
+        LosesFirstMigrations() {
+            super(new DefaultSerializationServiceBuilder().build());
+        }
+
+        @Override
+        protected Action filterOperation(Address to, int factory, int type) {
+            boolean migration = factory == PartitionDataSerializerHook.F_ID
+                    && type == PartitionDataSerializerHook.MIGRATION;
+            return (migration && LostMigrationClusterTest.this.lost.getAndIncrement() < CONCURRENT_MIGRATIONS)
+                    ? Action.DROP : Action.ALLOW;
+        }
+
+    }
+
+}

@@ -1,0 +1,68 @@
+package io.processhub.internal.hazelcast.delivery;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
+
+/** A cluster listener that records its notifications. */
+class RecordingClusterListener implements Cluster.Listener {
+
+    private final List<List<String>> changes = new CopyOnWriteArrayList<>();
+
+    volatile int protocol;
+
+    private final List<String> selves = new CopyOnWriteArrayList<>();
+
+    final List<Message> undelivered = new CopyOnWriteArrayList<>();
+
+    final List<String> absent = new CopyOnWriteArrayList<>();
+
+    final List<String> ends = new CopyOnWriteArrayList<>();
+
+    final List<Message> messages = Collections.synchronizedList(new ArrayList<>());
+
+    @Override
+    public void nodesChanged(String self, List<String> nodes, int protocol) {
+        this.protocol = protocol;
+        this.selves.add(self);
+        this.changes.add(nodes);
+    }
+
+    @Override
+    public void repartitioning(boolean on) {
+        // Not needed by these tests.
+    }
+
+    @Override
+    public void received(Message message) {
+        this.messages.add(message);
+    }
+
+    @Override
+    public void undelivered(Message message) {
+        this.undelivered.add(message);
+    }
+
+    @Override
+    public void absent(String node) {
+        this.absent.add(node);
+    }
+
+    @Override
+    public void ended(String reason) {
+        this.ends.add(reason);
+    }
+
+    String self() {
+        return this.selves.getLast();
+    }
+
+    List<String> nodes() {
+        return this.changes.getLast();
+    }
+
+}

@@ -1,0 +1,117 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.partition.strategy.StringPartitioningStrategy;
+import io.processhub.ChildKey;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateStoreContract;
+import io.processhub.runtime.StoredState;
+import io.processhub.support.HazelcastMembers;
+import io.processhub.support.MapFaults;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+@NullUnmarked
+class HazelcastStateStoreClusterTest extends StateStoreContract {
+
+    @AutoClose
+    private static HazelcastMembers members;
+
+    @BeforeAll
+    static void start() {
+        members = new HazelcastMembers(3);
+    }
+
+    @Override
+    protected List<HazelcastStateStore> newStore() {
+        String hubId = UUID.randomUUID().toString();
+        return members.all().stream().map((member) -> new HazelcastStateStore(member, hubId)).toList();
+    }
+
+    @Test
+    void acknowledgedStatesSurviveMemberCrashUnderLoad() throws Exception {
+        try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
+            HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub");
+            Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
+            MapFaults.crashDuringCalls(4_000, cluster.get(1), (call) -> {
+                int child = call % 400;
+                return store.save(claim(child), call, ByteBuffer.allocate(8).putLong(call).array())
+                    .thenAccept((stamp) -> acknowledged.merge(child, stamp.version(), Math::max));
+            });
+            assertThat(acknowledged).hasSize(400);
+            for (Map.Entry<Integer, Long> entry : acknowledged.entrySet()) {
+                StoredState state = await(store.open(claim(entry.getKey())));
+                assertThat(state.version()).isGreaterThanOrEqualTo(entry.getValue());
+                assertThat(ByteBuffer.wrap(state.bytes()).getLong()).isEqualTo(state.version());
+            }
+        }
+    }
+
+    @Test
+    void responsesDoNotUseHazelcastDefaultExecutor() throws Throwable {
+        HazelcastStateStore store = newStore().getFirst();
+        MapFaults.assertAvoidsDefaultExecutor(() -> {
+            for (int child = 0; child < 100; child++) {
+                await(store.open(claim(child)));
+                assertThat(await(store.save(claim(child), 1, new byte[] { 1 })).version()).isEqualTo(1);
+                await(store.delete(claim(child).key(), claim(child).epoch()));
+            }
+        });
+    }
+
+    private static StateClaim claim(int child) {
+        return new StateClaim(ChildKey.of("child-" + child), 7, 100);
+    }
+
+    /**
+     * Hazelcast applies this strategy to every map of an application-provided instance.
+     */
+    @Test
+    void statesAreStoredWithCustomPartitioningStrategy() throws Exception {
+        try (HazelcastMembers strange = new HazelcastMembers(2, (config) -> config
+            .setProperty("hazelcast.partitioning.strategy.class", StringPartitioningStrategy.class.getName()))) {
+            HazelcastStateStore store = new HazelcastStateStore(strange.get(0), "hub");
+            List<CompletableFuture<?>> saved = new ArrayList<>();
+            IntStream.range(0, 500)
+                .forEach((child) -> saved.add(store.save(claim(child), 1, new byte[] { 1 }).toCompletableFuture()));
+            for (CompletableFuture<?> one : saved) {
+                await(one);
+            }
+            assertThat(strange.get(1).getMap(HazelcastConfigs.statesName("hub")).size()).isEqualTo(500);
+        }
+    }
+
+    @Test
+    void callToBlockedPartitionTimesOutWithoutBlocking() {
+        HazelcastInstance member = members.get(0);
+        String hubId = UUID.randomUUID().toString();
+        ChildKey child = MapFaults.childOn(member, StateKey::new);
+        MapFaults.assertTimesOut(member.getMap(HazelcastConfigs.statesName(hubId)), new StateKey(child),
+                (time) -> new HazelcastStateStore(member, hubId, time).open(new StateClaim(child, 7, 100)),
+                "The state map did not respond within 200 ms");
+    }
+
+    @Test
+    void callOnTerminatedMemberFails() {
+        HazelcastMembers ended = new HazelcastMembers(1);
+        ended.close();
+        assertThat(new HazelcastStateStore(ended.get(0), "hub").open(claim(1)).toCompletableFuture())
+            .failsWithin(Duration.ofSeconds(5));
+    }
+
+}

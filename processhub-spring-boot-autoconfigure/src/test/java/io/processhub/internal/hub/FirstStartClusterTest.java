@@ -1,0 +1,113 @@
+package io.processhub.internal.hub;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.internal.source.ConfiguredChildrenStarter;
+import io.processhub.partition.StaticQuorum;
+import io.processhub.runtime.RegistryStore;
+import io.processhub.support.TestHubs;
+import io.processhub.support.TestHubs.TestMember;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests the start of configured children when some of them were stopped manually. */
+@NullUnmarked
+@ExtendWith(OutputCaptureExtension.class)
+class FirstStartClusterTest {
+
+    private final Set<ChildKey> stopped = ConcurrentHashMap.newKeySet();
+
+    /** A store that only reports which children were stopped. */
+    private final class StoppedChildrenStore implements RegistryStore {
+
+        @Override
+        public List<ChildRecord> load(int bucket) {
+            return List.of();
+        }
+
+        @Override
+        public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Set<ChildKey> stopped(Collection<ChildKey> keys) {
+            return keys.stream().filter(FirstStartClusterTest.this.stopped::contains).collect(Collectors.toSet());
+        }
+
+    }
+
+    private void begin(TestMember member, String... ids) {
+        new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs(ids),
+                new StoppedChildrenStore())
+            .begin();
+    }
+
+    private static List<ChildSpec> specs(String... ids) {
+        return Stream.of(ids).map((id) -> ChildSpec.of(id, "idle", null)).toList();
+    }
+
+    @Test
+    void childStoppedAfterStoreQueryStaysStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a", "b")).join().orThrow();
+            member.template.stop("b").join().orThrow();
+            begin(member, "a", "b", "c");
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));
+            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
+        }
+    }
+
+    @Test
+    void withoutStoreStoppedChildStartsWithNextMember(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            TestMember member = hubs.join();
+            member.template.startAll(specs("a")).join().orThrow();
+            member.template.stop("a").join().orThrow();
+            new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs("a"), null)
+                .begin();
+            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 already existed"));
+            assertThat(hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
+        }
+    }
+
+    @Test
+    void childStoppedWhileMemberAwaitsQuorumStaysStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
+            TestMember first = hubs.join();
+            begin(first, "a", "b", "c");
+            await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 3 children"));
+            this.stopped.add(ChildKey.of("b"));
+            hubs.join();
+            await().untilAsserted(() -> assertThat(output).contains("2 started, 0 already existed, 1 remain stopped"));
+            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
+        }
+    }
+
+    @Test
+    void nothingIsStartedIfAllWereStopped(CapturedOutput output) throws Exception {
+        try (TestHubs hubs = new TestHubs()) {
+            this.stopped.add(ChildKey.of("a"));
+            begin(hubs.join(), "a");
+            await().untilAsserted(() -> assertThat(output).contains("0 started, 0 already existed, 1 remain stopped"));
+            assertThat(hubs.running()).isEmpty();
+        }
+    }
+
+}

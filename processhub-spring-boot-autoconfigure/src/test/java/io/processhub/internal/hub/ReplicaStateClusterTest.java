@@ -1,0 +1,106 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MigrationStrategy;
+import io.processhub.migration.ColdSwap;
+import io.processhub.migration.HotSwap;
+import io.processhub.partition.Divergence;
+import io.processhub.redundancy.Replication;
+import io.processhub.redundancy.Replication.Factor;
+import io.processhub.redundancy.Replication.Model;
+import io.processhub.redundancy.Replication.Signal;
+import io.processhub.support.LongRun;
+import io.processhub.support.StandbyPulse;
+import io.processhub.support.TestHubs;
+import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Named.named;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+/**
+ * Tests children with a replica on each of three real members. Only the active replica
+ * counts. When its member leaves, a standby continues without skipping or repeating a
+ * number.
+ */
+class ReplicaStateClusterTest {
+
+    private static final int CHILDREN = LongRun.size(100, 300);
+
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @MethodSource
+    void promotedReplicasContinueCountingAfterDrain(MigrationStrategy migration, boolean keeps) throws Exception {
+        Replication standby = new Replication(new Factor(3), Model.ACTIVE_PASSIVE, Signal.NONE);
+        StandbyPulse.PulseSettings ward = new StandbyPulse.PulseSettings(Duration.ofMillis(100), keeps);
+        try (TestHubs hubs = new TestHubs(standby, new Divergence(), migration)) {
+            start(hubs, ward);
+            TestMember leaving = hubs.members().getLast();
+            Map<ChildKey, Claim> orphaned = active(leaving);
+            orphaned.values().removeIf((claim) -> !claim.member().equals(leaving.id()));
+            assertThat(orphaned).hasSizeGreaterThan(CHILDREN / 10);
+            hubs.leave(leaving);
+            awaitAllCountOn(ward);
+            await().atMost(LONG).untilAsserted(() -> {
+                Map<ChildKey, Claim> now = active(hubs.members().getFirst());
+                assertThat(orphaned).allSatisfy((key, claim) -> assertThat(now.get(key)).as("active replica of %s", key)
+                    .satisfies((active) -> assertThat(active.epoch()).isGreaterThan(claim.epoch()))
+                    .satisfies((active) -> assertThat(active.member()).isNotEqualTo(claim.member())));
+            });
+            assertThat(ward.witness().violations()).isEmpty();
+            // Every new active replica was promoted from a standby, not restarted.
+            assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.workers.built()).isEqualTo(CHILDREN));
+        }
+    }
+
+    static Stream<Arguments> promotedReplicasContinueCountingAfterDrain() {
+        return Stream.of(arguments(named("handed over", new HotSwap(true)), false),
+                arguments(named("checkpointed", new ColdSwap()), true));
+    }
+
+    private static void start(TestHubs hubs, StandbyPulse.PulseSettings ward) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            hubs.join(ward::workers);
+        }
+        List<ChildSpec> specs = IntStream.range(0, CHILDREN)
+            .mapToObj((i) -> ChildSpec.of("p" + i, "pulse", null))
+            .toList();
+        hubs.members().getFirst().template.startAll(specs).get(60, TimeUnit.SECONDS).orThrow();
+        for (TestMember member : hubs.members()) {
+            await().atMost(LONG)
+                .until(() -> member.workers.running().size() == CHILDREN && active(member).size() == CHILDREN);
+        }
+        awaitAllCountOn(ward);
+    }
+
+    /** Wait until every child's count has advanced by several numbers. */
+    private static void awaitAllCountOn(StandbyPulse.PulseSettings ward) {
+        Map<ChildKey, Long> before = Map.copyOf(ward.counts());
+        await().atMost(LONG)
+            .untilAsserted(() -> assertThat(ward.counts()).hasSize(CHILDREN)
+                .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
+    }
+
+    /** Return the active claims in the given member's view. */
+    private static Map<ChildKey, Claim> active(TestMember member) {
+        Map<ChildKey, Claim> active = new HashMap<>();
+        member.template.children().forEach((row) -> row.active().ifPresent((claim) -> active.put(row.key(), claim)));
+        return active;
+    }
+
+}

@@ -1,0 +1,185 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionStrategy;
+import io.processhub.LoadSampling;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubEvent;
+import io.processhub.RestartPolicy;
+import io.processhub.StartOptions;
+import io.processhub.SynchronizationStrategy;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.distribution.Guided;
+import io.processhub.distribution.LoadBalancer;
+import io.processhub.support.LongRun;
+import io.processhub.support.TestHubs;
+import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests many children on six real members. */
+class SixMembersClusterTest {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private static final int CHILDREN = LongRun.size(100, 1000);
+
+    private static final List<ChildSpec> SPECS = IntStream.range(0, CHILDREN)
+        .mapToObj((i) -> ChildSpec.of("c" + i, "idle", null).tag("all").metadata("number", "" + i))
+        .toList();
+
+    private static final List<String> IDS = SPECS.stream().map((spec) -> spec.key().value()).toList();
+
+    @Test
+    void childrenRunOnTheirRingOwnersAndEveryMemberIsNotified() throws Exception {
+        try (TestHubs hubs = six(new TestHubs())) {
+            assertThat(start(hubs)).isEqualTo(owners(hubs, new ConsistentHashing()));
+            assertAllMembersNotified(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
+            assertEveryoneKnowsTheSpecs(hubs);
+            failAll(hubs);
+            stop(hubs);
+        }
+    }
+
+    private static Map<ChildKey, MemberId> owners(TestHubs hubs, DistributionStrategy strategy) {
+        Map<ChildKey, MemberId> owners = new HashMap<>();
+        strategy.owners(SPECS, hubs.members().getFirst().hub.members(), 1)
+            .forEach((key, owning) -> owners.put(key, owning.getFirst().id()));
+        return owners;
+    }
+
+    /**
+     * Make all children fail, and assert that every member sees them restart in place.
+     */
+    private static void failAll(TestHubs hubs) {
+        Map<ChildKey, MemberId> before = hubs.running();
+        hubs.members().forEach((member) -> member.workers.failAll());
+        for (TestMember member : hubs.members()) {
+            await().atMost(SOON)
+                .untilAsserted(() -> assertThat(member.template.children()).allSatisfy((row) -> assertThat(row.active())
+                    .hasValueSatisfying((claim) -> assertThat(claim.incarnation()).isEqualTo(2))));
+        }
+        assertThat(hubs.awaitRunning(CHILDREN)).isEqualTo(before);
+        assertThat(hubs.members()
+            .stream()
+            .flatMap((member) -> member.events.stream())
+            .filter(ProcessHubEvent.ChildRestarted.class::isInstance)).hasSize(CHILDREN);
+    }
+
+    @Test
+    void loadBalancerUsesAllMembersAndEveryMemberIsNotified() throws Exception {
+        LoadBalancer strategy = new LoadBalancer(new LoadSampling(Duration.ofSeconds(30), 30, 0.9), false);
+        try (TestHubs hubs = six(new TestHubs(RestartPolicy.DEFAULT, strategy))) {
+            assertThat(new HashSet<>(start(hubs).values())).hasSize(6);
+            assertAllMembersNotified(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
+            assertEveryoneKnowsTheSpecs(hubs);
+            stop(hubs);
+        }
+    }
+
+    @Test
+    void guidedChildrenRunExactlyWhereTheyAreMappedTo() throws Exception {
+        try (TestHubs hubs = six(new TestHubs(RestartPolicy.DEFAULT, new Guided(false)))) {
+            Map<ChildKey, MemberId> expected = new HashMap<>();
+            Map<String, List<String>> mapping = new HashMap<>();
+            for (ChildSpec spec : SPECS) {
+                Member member = hubs.members().get(expected.size() % 6).hub.localMember();
+                expected.put(spec.key(), member.id());
+                mapping.put(spec.key().value(), List.of(member.name()));
+            }
+            assertThat(start(hubs, StartOptions.defaults().mapping(mapping))).isEqualTo(expected);
+            assertEveryoneKnowsTheSpecs(hubs);
+            stop(hubs);
+        }
+    }
+
+    /**
+     * The strategy publishes no updates, so views converge only by periodic
+     * synchronization.
+     */
+    @Test
+    void periodicSyncFindsUnpublishedUpdates() throws Exception {
+        try (TestHubs hubs = six(new TestHubs(new NoPublishing()))) {
+            start(hubs);
+            assertEveryoneKnowsTheSpecs(hubs);
+            stop(hubs);
+        }
+    }
+
+    private record NoPublishing() implements SynchronizationStrategy {
+
+        @Override
+        public List<Member> recipients(List<Member> others, long seed) {
+            return List.of();
+        }
+
+        @Override
+        public Duration syncInterval() {
+            return Duration.ofMillis(500);
+        }
+
+    }
+
+    private static TestHubs six(TestHubs hubs) throws InterruptedException {
+        hubs.recordRegistryEvents();
+        for (int i = 0; i < 6; i++) {
+            hubs.join();
+        }
+        return hubs;
+    }
+
+    private static Map<ChildKey, MemberId> start(TestHubs hubs) throws Exception {
+        return start(hubs, StartOptions.defaults());
+    }
+
+    private static Map<ChildKey, MemberId> start(TestHubs hubs, StartOptions options) throws Exception {
+        hubs.members().getFirst().template.startAll(SPECS, options).get(60, TimeUnit.SECONDS).orThrow();
+        return hubs.awaitRunning(CHILDREN, SOON);
+    }
+
+    private static void stop(TestHubs hubs) throws Exception {
+        assertThat(hubs.members().getLast().template.stopAll(IDS).get(60, TimeUnit.SECONDS).orThrow().ids())
+            .hasSize(CHILDREN);
+        assertAllMembersNotified(hubs, ProcessHubEvent.RegistryRemoved.class, ProcessHubEvent.RegistryRemoved::key);
+        hubs.awaitRunning(0);
+        assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.template.children()).isEmpty());
+    }
+
+    private static <E extends ProcessHubEvent> void assertAllMembersNotified(TestHubs hubs, Class<E> kind,
+            Function<E, ChildKey> key) {
+        Set<ChildKey> all = SPECS.stream().map(ChildSpec::key).collect(Collectors.toSet());
+        for (TestMember member : hubs.members()) {
+            await().atMost(SOON)
+                .untilAsserted(() -> assertThat(
+                        member.events.stream().filter(kind::isInstance).map(kind::cast).map(key).distinct())
+                    .containsExactlyInAnyOrderElementsOf(all));
+        }
+    }
+
+    private static void assertEveryoneKnowsTheSpecs(TestHubs hubs) {
+        for (TestMember member : hubs.members()) {
+            List<ChildRecord> rows = member.template.withTag("all");
+            assertThat(rows).hasSize(CHILDREN)
+                .allSatisfy((row) -> assertThat(row.spec().metadata()).containsEntry("number",
+                        row.key().value().substring(1)));
+            assertThat(rows.stream().map((row) -> row.spec().type()).distinct()).containsExactly("idle");
+        }
+    }
+
+}

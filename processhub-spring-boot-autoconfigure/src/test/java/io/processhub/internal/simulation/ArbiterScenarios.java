@@ -1,0 +1,64 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.ChildKey;
+
+/**
+ * The steps of each {@link ScriptedScenario} in which a database arbiter determines the
+ * voters.
+ */
+final class ArbiterScenarios {
+
+    private ArbiterScenarios() {
+    }
+
+    static void winnersLostWithArbiter(ScenarioCluster stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().arbiter().cut(stage.b(), Duration.ofSeconds(5));
+        stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
+        stage.awaitActive(key, stage.a());
+        stage.simulation().kill(stage.a());
+        stage.simulation().kill(stage.c());
+        stage.advance(15_000);
+        stage.awaitActive(key, stage.b());
+    }
+
+    static void evictorIsolated(ScenarioCluster stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation().kill(stage.c());
+        stage.advance(2000);
+        stage.a().pause(Duration.ofSeconds(2));
+        stage.await("evicted", () -> stage.b().quorum().required() == 1);
+        stage.simulation().arbiter().cut(stage.b(), Duration.ofMinutes(1));
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
+        stage.awaitActive(key, stage.a());
+    }
+
+    static void arbiterClockStepsForward(ScenarioCluster stage) {
+        ChildKey key = stage.child(stage.a(), stage.b());
+        stage.run(key, stage.a());
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
+        stage.await("evicted", () -> stage.a().quorum().required() == 2);
+        stage.advance(500);
+        List.of(stage.a(), stage.c()).forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofMinutes(1)));
+        stage.simulation().arbiter().stepClock(Duration.ofHours(1));
+        stage.advance(10_000);
+    }
+
+    static void arbiterReachableOnlyByEvicted(ScenarioCluster stage) {
+        ChildKey key = stage.child(stage.a(), stage.b());
+        stage.run(key, stage.a());
+        List.of(stage.b(), stage.c()).forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofSeconds(5)));
+        stage.simulation().sides().split(List.of(stage.a()), 5, 10);
+        stage.advance(4000);
+        stage.simulation().arbiter().cut(stage.a(), Duration.ofMinutes(1));
+        stage.advance(10_000);
+        stage.awaitActive(key, stage.b());
+        stage.advance(10_000);
+    }
+
+}

@@ -1,0 +1,106 @@
+package io.processhub.internal.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Member;
+import io.processhub.distribution.ConsistentHashing;
+
+/**
+ * Checks a cluster after it has settled: the running children, the registry map, the
+ * members' views and the results returned to the client must all agree.
+ */
+final class ConvergenceAudit {
+
+    private final Simulation simulation;
+
+    private final SimSettings setup;
+
+    ConvergenceAudit(Simulation simulation, SimSettings setup) {
+        this.simulation = simulation;
+        this.setup = setup;
+    }
+
+    void compareAll() {
+        SimMap map = this.simulation.sides().first().map();
+        ReplicaInventory running = ReplicaInventory.running(this.simulation.alive(), true);
+        running.checkLimits(this.simulation.maxClaims(), this.setup.hasOneActive(), (key) -> false);
+        running.compare(ReplicaInventory.claims(map.rows()), "claims of the map");
+        Set<String> here = this.simulation.alive()
+            .stream()
+            .map(SimNode::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+        for (SimNode node : this.simulation.alive()) {
+            Set<String> known = node.members()
+                .stream()
+                .map((member) -> member.id().value())
+                .collect(Collectors.toCollection(TreeSet::new));
+            if (!known.equals(here)) {
+                throw new AssertionError(node.name() + " knows members " + known + ", and there are " + here);
+            }
+            List<ChildRecord> rows = new ArrayList<>();
+            node.view().forEach(rows::add);
+            running.compare(ReplicaInventory.claims(rows), "view of " + node.name());
+            Set<ChildKey> unused = new TreeSet<>(node.grants());
+            unused.removeAll(node.running().keySet());
+            if (!unused.isEmpty()) {
+                throw new AssertionError(
+                        node.name() + " holds grants for children that it does not run: " + unused + describe(unused));
+            }
+        }
+        compareArguments(map);
+        Set<ChildKey> missing = new TreeSet<>(this.simulation.client().expectedRunning());
+        missing.removeAll(running.keys());
+        if (!missing.isEmpty()) {
+            throw new AssertionError("children were lost: " + missing + describe(missing));
+        }
+        Set<ChildKey> revived = new TreeSet<>(this.simulation.client().stopped());
+        revived.retainAll(running.keys());
+        revived.removeAll(this.simulation.network().startedTwice());
+        if (!revived.isEmpty()) {
+            throw new AssertionError("stopped children are running: " + revived + describe(revived));
+        }
+        List<Member> members = this.simulation.alive().getFirst().members();
+        running.checkOwners(new ConsistentHashing(this.setup.ring(members.getFirst().id().value())), members,
+                this.setup.redundancy().copies(members.size()), this.setup.hasOneActive());
+    }
+
+    /**
+     * Check that children run with the arguments in the map, and that the map holds the
+     * last acknowledged update.
+     */
+    private void compareArguments(SimMap map) {
+        Set<ChildKey> outdated = new TreeSet<>();
+        map.rows().stream().filter(this.simulation.client()::isOutdated).map(ChildRecord::key).forEach(outdated::add);
+        for (SimNode node : this.simulation.alive()) {
+            node.children().args().forEach((key, args) -> {
+                ChildRecord row = map.row(key);
+                if (row != null && !args.equals(String.valueOf(row.spec().args()))) {
+                    outdated.add(key);
+                }
+            });
+        }
+        if (!outdated.isEmpty()) {
+            throw new AssertionError("children run with outdated arguments: " + outdated.stream()
+                .map((key) -> key + " " + Optional.ofNullable(map.row(key)).map((row) -> row.spec().args()))
+                .toList() + describe(outdated));
+        }
+    }
+
+    private String describe(Set<ChildKey> keys) {
+        StringBuilder text = new StringBuilder();
+        for (ChildKey key : keys) {
+            text.append("\n map: ").append(this.simulation.sides().first().map().row(key));
+            this.simulation.alive()
+                .forEach((node) -> text.append("\n ").append(node.name()).append(": ").append(node.view().get(key)));
+        }
+        return text.toString();
+    }
+
+}

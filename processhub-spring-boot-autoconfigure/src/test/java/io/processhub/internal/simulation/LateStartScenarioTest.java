@@ -1,0 +1,97 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.Message;
+import io.processhub.partition.Divergence;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests start requests that are delayed in the network. */
+class LateStartScenarioTest {
+
+    /**
+     * Exceeds the 10 s call timeout plus the 10 s in which a late start is still
+     * accepted.
+     */
+    private static final Duration TOO_LATE = Duration.ofSeconds(25);
+
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void abandonedStartIsRolledBack(PartitionToleranceStrategy tolerance) {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
+        ChildKey key = stage.child(stage.b(), stage.c());
+        stage.simulation()
+            .network()
+            .delayRule((from, to, message) -> (message instanceof Message.StartChildren && from == stage.a()) ? TOO_LATE
+                    : Duration.ZERO);
+        stage.start(key, stage.a());
+        stage.await("the start result", () -> stage.simulation().client().completedCalls() == 1);
+        assertThat(stage.simulation().client().errors()).hasOnlyElementsOfType(ChildError.TimedOut.class);
+        stage.await("the start", () -> stage.a().view().get(key) != null);
+        stage.await("the child's removal",
+                () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.advance(10_000);
+        assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
+    }
+
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void configuredStartDoesNotUndoAStopThatOvertakesIt(PartitionToleranceStrategy tolerance) {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
+        ChildKey key = stage.child(stage.b(), stage.c());
+        stage.start(key, stage.b());
+        stage.await("the first start", () -> stage.c().view().get(key) != null);
+        stage.simulation()
+            .network()
+            .delayRule((from, to, message) -> (message instanceof Message.StartChildren) ? Duration.ofSeconds(2)
+                    : Duration.ZERO);
+        SimClient client = stage.simulation().client();
+        client.startUnlessStopped(stage.a(), List.of(Simulation.spec(key)));
+        client.stop(stage.c(), List.of(key));
+        stage.await("the child's removal",
+                () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.advance(10_000);
+        assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
+        assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartResponse.STOPPED));
+    }
+
+    @Test
+    void configuredChildKeepsRunningWhenTheRequesterIsPartitionedBeforeTheResponse() {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
+        Simulation simulation = stage.simulation();
+        ChildKey key = stage.child(stage.b(), stage.a());
+        simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));
+        stage.await("the start", () -> stage.b().view().get(key) != null);
+        stage.dropMessages((from, way) -> way.to(stage.c()));
+        simulation.sides().split(List.of(stage.c()), 4000, 5000);
+        stage.advance(30_000);
+        assertThat(simulation.client().errors()).singleElement().isInstanceOf(ChildError.TimedOut.class);
+        stage.dropMessages((from, way) -> false);
+        simulation.sides().heal();
+        stage.await("the record in the requester's view", () -> stage.c().view().get(key) != null);
+        stage.advance(10_000);
+        assertThat(simulation.alive()).filteredOn((node) -> node.active().containsKey(key)).hasSize(1);
+    }
+
+    static Stream<PartitionToleranceStrategy> tolerances() {
+        return Stream.of(new Divergence(), new MajorityQuorum(3, true));
+    }
+
+    private static boolean isGone(SimNode node, ChildKey key) {
+        ChildRecord row = node.view().get(key);
+        return !node.running().containsKey(key) && row != null && row.isRemoved() && row.claims().isEmpty();
+    }
+
+}

@@ -1,0 +1,168 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.partition.DatabaseArbiter;
+import io.processhub.partition.DynamicQuorum;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.partition.StaticQuorum;
+
+/**
+ * Scripted fault scenarios that start with three members. In each one, a specific
+ * {@link Mutant} causes a child to be active twice or under an outdated epoch, while the
+ * correct protocol stays safe. The seed only shifts message timing by milliseconds.
+ */
+enum ScriptedScenario {
+
+    /**
+     * The holder is not a voter. The two voters that confirm its lease crash and restart
+     * immediately. While the lease is still valid, they can read grants only from the
+     * third voter, which does not know of the holder.
+     */
+    VOTERS_BACK_DURING_LEASE(new StaticQuorum(2, false), VoterScenarios::votersBackDuringLease),
+
+    /**
+     * A member is partitioned, and its child is taken over. A member of the majority then
+     * crashes and restarts on the minority side.
+     */
+    VOTER_BACK_WITHOUT_MEMORY(VoterScenarios::voterBackWithoutMemory),
+
+    /**
+     * Like {@link #VOTER_BACK_WITHOUT_MEMORY} with five members. All crashed members
+     * restart, then one of them restarts again and reads grants from the others.
+     */
+    VOTERS_BACK_ONE_AFTER_THE_OTHER(VoterScenarios::votersBackOneAfterTheOther),
+
+    /**
+     * A member is partitioned while two voters are added. A voter that accepted the
+     * change then crashes and restarts on the side that missed it.
+     */
+    VOTER_BACK_AMONG_THE_OUTDATED(VoterScenarios::voterBackAmongTheOutdated),
+
+    /**
+     * A member is partitioned, and the majority adds voters. A voter that accepted the
+     * change then crashes, restarts on the minority side, and is asked to accept other
+     * new voters there.
+     */
+    VOTER_LOSES_VOTER_SET(new DynamicQuorum(55, Duration.ofSeconds(30)), VoterScenarios::voterLosesVoterSet),
+
+    /**
+     * Only one other voter confirms the holder's lease. That voter takes over the child
+     * when a partition separates the two.
+     */
+    HOLDER_CONFIRMED_BY_ONE(HolderScenarios::holderConfirmedByOne),
+
+    /** A member is paused, and resumes after its child has been taken over. */
+    HOLDER_FROZEN(HolderScenarios::holderFrozen),
+
+    /**
+     * A member is partitioned, and its child is taken over and then stopped. When the
+     * member returns, its lease request arrives before it receives the registry updates.
+     */
+    STALE_HOLDER_BACK(HolderScenarios::staleHolderBack),
+
+    /**
+     * The vote that completes a grant arrives late. The lease, which does not cover the
+     * child yet, outlasts that voter's reservation. The member is then partitioned.
+     */
+    GRANT_IN_FLIGHT(HolderScenarios::grantInFlight),
+
+    /**
+     * A member is partitioned, and its child is taken over. The majority then crashes
+     * permanently, and an operator resets the cluster size to one.
+     */
+    WINNERS_LOST(VoterScenarios::winnersLost),
+
+    /**
+     * Like {@link #WINNERS_LOST} without the reset, because the arbiter records the last
+     * voters and when they were seen.
+     */
+    WINNERS_LOST_WITH_ARBITER(new DatabaseArbiter(Duration.ofSeconds(15)), ArbiterScenarios::winnersLostWithArbiter),
+
+    /**
+     * A member evicts the others while they cannot reach the arbiter. They then regain
+     * access to it, and the member loses access.
+     */
+    ARBITER_REACHABLE_ONLY_BY_EVICTED(new DatabaseArbiter(Duration.ofSeconds(15)),
+            ArbiterScenarios::arbiterReachableOnlyByEvicted),
+
+    /**
+     * A member evicts a paused one and is then cut off from it and from the arbiter,
+     * which the paused one cannot distinguish from a crash.
+     */
+    EVICTOR_ISOLATED(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::evictorIsolated),
+
+    /** The arbiter's clock steps forward while only an evicted member reaches it. */
+    ARBITER_CLOCK_STEPS_FORWARD(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::arbiterClockStepsForward),
+
+    /**
+     * A member is partitioned, and its child is taken over. Of the two voters that
+     * granted the takeover, one is removed and the other crashes. Its successor can read
+     * grants only from the third voter.
+     */
+    GRANT_KNOWN_TO_ONE(new ImmediateEviction(), VoterScenarios::grantKnownToOne),
+
+    /**
+     * Like {@link #GRANT_KNOWN_TO_ONE}, but the informed voter crashes before the third
+     * voter can read from it. A new voter has been added by then, which knows no grants
+     * either.
+     */
+    GRANT_KNOWN_TO_NOBODY(new ImmediateEviction(), VoterScenarios::grantKnownToNobody);
+
+    /**
+     * A quorum of two among at most three voters, which removes lost voters immediately.
+     */
+    private record ImmediateEviction() implements PartitionToleranceStrategy {
+
+        @Override
+        public int quorum(int members) {
+            return 2;
+        }
+
+        @Override
+        public Optional<Duration> memory() {
+            return Optional.of(Duration.ZERO);
+        }
+
+    }
+
+    private final PartitionToleranceStrategy tolerance;
+
+    private final Consumer<ScenarioCluster> steps;
+
+    ScriptedScenario(Consumer<ScenarioCluster> steps) {
+        this(new MajorityQuorum(1, true), steps);
+    }
+
+    ScriptedScenario(PartitionToleranceStrategy tolerance, Consumer<ScenarioCluster> steps) {
+        this.tolerance = tolerance;
+        this.steps = steps;
+    }
+
+    /**
+     * Run the scenario, and throw an {@link AssertionError} if an invariant is violated.
+     */
+    void play(long seed) {
+        ScenarioCluster stage = new ScenarioCluster(seed, this.tolerance);
+        try {
+            this.steps.accept(stage);
+            stage.advance(5000);
+        }
+        catch (AssertionError ex) {
+            throw new AssertionError(name() + ", seed " + seed + ": " + ex.getMessage() + "\n"
+                    + String.join("\n", stage.simulation().trace()), ex);
+        }
+    }
+
+    /**
+     * The entry point for {@link MutantLoader}, which has its own copy of this enum and
+     * so passes the constant by name.
+     */
+    static void play(String name, long seed) {
+        valueOf(name).play(seed);
+    }
+
+}

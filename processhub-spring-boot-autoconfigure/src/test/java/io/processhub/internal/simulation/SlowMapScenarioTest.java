@@ -1,0 +1,57 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.partition.Divergence;
+import io.processhub.support.Seeds;
+import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Tests slow map responses: a joining member finds its children in the map and reports
+ * them as running before the previous holder learns that its transfer succeeded.
+ */
+class SlowMapScenarioTest {
+
+    private static final int CHILDREN = 80;
+
+    /**
+     * Longer than a map response takes, and shorter than the wait for a child's arrival.
+     */
+    private static final Duration STEP = Duration.ofSeconds(2);
+
+    @Test
+    void furtherMovesDoNotWaitForChildrenThatHaveAlreadyArrived() {
+        Seeds.run(3, (seed) -> {
+            Simulation simulation = new Simulation(seed, null, new Divergence());
+            simulation.setup().calmChildren();
+            simulation.setup().useSynchronization(new PubSub(Duration.ofMillis(200)));
+            simulation.network().calm();
+            SimNode old = simulation.join();
+            simulation.run(STEP);
+            simulation.client()
+                .start(old,
+                        IntStream.range(0, CHILDREN).mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i))).toList());
+            simulation.run(STEP);
+            simulation.setup().delayMapResponses(Duration.ofMillis(800));
+            SimNode newcomer = simulation.join();
+            // No child moves while map partitions are migrating.
+            for (int tenths = 0; tenths < 100 && newcomer.running().isEmpty(); tenths++) {
+                simulation.run(Duration.ofMillis(100));
+            }
+            int before = newcomer.running().size();
+            while (before < CHILDREN / 5) {
+                simulation.run(STEP);
+                assertThat(newcomer.running()).as("children on the new member").hasSizeGreaterThan(before);
+                before = newcomer.running().size();
+            }
+            simulation.setup().delayMapResponses(Duration.ZERO);
+            simulation.settling().settle(true);
+        });
+    }
+
+}

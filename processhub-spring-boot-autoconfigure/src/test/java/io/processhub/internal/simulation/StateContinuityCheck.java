@@ -1,0 +1,88 @@
+package io.processhub.internal.simulation;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the last acknowledged state of each child, and checks that the next active
+ * instance continues from it, unless the network was partitioned or merged in between.
+ */
+final class StateContinuityCheck {
+
+    private final Map<ChildKey, Last> lastAcknowledged = new HashMap<>();
+
+    private long continued;
+
+    private long promoted;
+
+    private record Last(long startId, long count, Side side, boolean handedOver) {
+    }
+
+    /** Record the state that a child saved for a handover. */
+    void handedOver(SimChild child, Side side) {
+        this.lastAcknowledged.put(child.key(), new Last(child.startId(), child.count(), side, true));
+    }
+
+    /** Record an acknowledged checkpoint. */
+    void acknowledged(SimChild child, Side side) {
+        this.lastAcknowledged.put(child.key(), new Last(child.startId(), child.count(), side, false));
+    }
+
+    /**
+     * Discard the state of a stopped child, because a retried earlier start begins
+     * without state.
+     */
+    void stopped(ChildKey key) {
+        this.lastAcknowledged.remove(key);
+    }
+
+    /** Check the initial state of a child that has started. */
+    void continued(SimChild child, SimNode node) {
+        Last last = checkContinuation(child, node);
+        if (last != null && last.handedOver()) {
+            this.continued++;
+            acknowledged(child, node.side());
+        }
+    }
+
+    /** Check the state of a promoted standby. */
+    void promoted(SimChild child, SimNode node) {
+        Last last = checkContinuation(child, node);
+        if (last != null && last.count() > 0) {
+            this.promoted++;
+        }
+    }
+
+    private @Nullable Last checkContinuation(SimChild child, SimNode node) {
+        Last last = this.lastAcknowledged.get(child.key());
+        if (last == null || last.startId() != child.startId() || last.side() != node.side()) {
+            return null;
+        }
+        if (child.count() != last.count()) {
+            throw new AssertionError(child.key() + " continues from " + child.count() + " on " + node.name()
+                    + ", not from " + last.count());
+        }
+        return last;
+    }
+
+    /** Discard all expectations, because the sides of a partition do not share state. */
+    void clear() {
+        this.lastAcknowledged.clear();
+    }
+
+    /** Return how often a child continued from handed-over state. */
+    long continuations() {
+        return this.continued;
+    }
+
+    /**
+     * Return how often a promoted replica continued from another replica's checkpoint.
+     */
+    long promotions() {
+        return this.promoted;
+    }
+
+}

@@ -1,0 +1,89 @@
+package io.processhub.internal.source;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import io.processhub.ChildProcess;
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
+import io.processhub.Hub;
+import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests the loop for configured children on a real hub. It polls only when woken. */
+class SourceLoopClusterTest {
+
+    private final AtomicInteger polls = new AtomicInteger();
+
+    @Test
+    void retypedChildStaysStoppedAfterManualStop() {
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+            .properties("spring.main.web-application-type=none")
+            .start(1)) {
+            ProcessHubTemplate hub = cluster.hub();
+            hub.start(ChildSpec.of("listed", "reader", null).metadata(ChildSource.METADATA, ChildSources.CONFIGURATION))
+                .join()
+                .orThrow();
+            SourceLoop loop = listing(ChildSpec.of("listed", "writer", null), cluster.members().getFirst().context());
+            try {
+                await().until(() -> hub.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
+                cluster.awaitRunning("listed");
+                hub.stop("listed").join().orThrow();
+                // The first poll has been applied by the time the second begins.
+                poll(loop);
+                poll(loop);
+                assertThat(hub.find("listed")).isEmpty();
+            }
+            finally {
+                loop.end();
+            }
+        }
+    }
+
+    private SourceLoop listing(ChildSpec spec, ApplicationContext context) {
+        Hub hub = context.getBean(Hub.class);
+        ChildSource source = () -> {
+            this.polls.incrementAndGet();
+            return Stream.of(spec);
+        };
+        return new SourceLoop(ChildSources.CONFIGURATION, source, new PollerElection(hub).ofConfiguration(false), hub,
+                context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
+                new SourceSettings(Duration.ofDays(1), 1, false), (event) -> {
+                });
+    }
+
+    private void poll(SourceLoop loop) {
+        int before = this.polls.get();
+        loop.wake();
+        await().until(() -> this.polls.get() > before);
+    }
+
+    @PlainApplication
+    static class Application {
+
+        @Bean
+        @HubProcess("reader")
+        ChildProcess<Void> reader() {
+            return (child) -> child.sleep(Duration.ofDays(1));
+        }
+
+        @Bean
+        @HubProcess("writer")
+        ChildProcess<Void> writer() {
+            return (child) -> child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+}

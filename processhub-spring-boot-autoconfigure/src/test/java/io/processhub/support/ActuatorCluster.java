@@ -1,0 +1,84 @@
+package io.processhub.support;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.StartOptions;
+import io.processhub.support.WebMember.Response;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Runs three members with 10,000 children for the duration of a test class. Each member
+ * exposes the endpoint.
+ */
+public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
+
+    public static final int CHILDREN = 10_000;
+
+    public static final String HUB = "/processhub/default";
+
+    private final List<WebMember> members = new ArrayList<>();
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        TestCluster cluster = new TestCluster();
+        this.members.add(WebMember.start(cluster, "processhub.cluster.labels.parks=here"));
+        this.members.add(WebMember.start(cluster, "management.endpoint.processhub.show-values=always"));
+        this.members.add(WebMember.start(cluster, "management.endpoint.processhub.access=unrestricted"));
+        List<ChildSpec> specs = new ArrayList<>(IntStream.range(0, CHILDREN - 2)
+            .mapToObj((i) -> ChildSpec.of("c%05d".formatted(i), "idle", new WebMember.Idle.Args("s3cret", 1)))
+            .map((spec) -> spec.key().value().endsWith("42") ? spec.tag("fx").metadata("tenant", "acme") : spec)
+            .toList());
+        specs.add(ChildSpec.of("EUR/USD #1", "idle", new WebMember.Idle.Args("s3cret", 1)));
+        // Pin the child to one member: a weight change could move it, which resets its
+        // restart count.
+        specs.add(ChildSpec.of("parked", "doomed", null).requireLabel("parks", "here"));
+        readOnly().hub().startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60))).join().orThrow();
+        this.members.forEach((member) -> await().atMost(Duration.ofSeconds(40))
+            .until(() -> member.hub().members().size() == 3 && member.hub().children().size() == CHILDREN
+                    && stateOf(member, "parked") == Claim.State.FAILED));
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        this.members.parallelStream().forEach(WebMember::close);
+    }
+
+    public List<WebMember> members() {
+        return this.members;
+    }
+
+    public WebMember readOnly() {
+        return this.members.get(0);
+    }
+
+    public WebMember writable() {
+        return this.members.get(2);
+    }
+
+    public static Claim.State stateOf(WebMember member, String id) {
+        return member.hub().find(id).orElseThrow().claims().getFirst().state();
+    }
+
+    public static Stream<String> ids(Response answer) {
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        return answer.list("children").map((child) -> child.path("id").asString());
+    }
+
+    public static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+}

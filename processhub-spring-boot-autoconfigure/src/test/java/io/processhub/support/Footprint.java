@@ -1,0 +1,69 @@
+package io.processhub.support;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Measures how much data an object retains by counting the entries in its collections.
+ */
+public final class Footprint {
+
+    private final Map<String, Integer> entries = new TreeMap<>();
+
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private Footprint() {
+    }
+
+    /**
+     * Return the number of entries in all collections reachable from the root, by field
+     * name.
+     */
+    public static Map<String, Integer> of(Object root) {
+        Footprint footprint = new Footprint();
+        footprint.visit("", root);
+        return footprint.entries;
+    }
+
+    private void visit(String field, Object value) {
+        if (value instanceof Map<?, ?> map) {
+            this.entries.merge(field, map.size(), Integer::sum);
+            map.values().forEach((one) -> visit(field + "[]", one));
+        }
+        else if (value instanceof Collection<?> collection) {
+            this.entries.merge(field, collection.size(), Integer::sum);
+            collection.forEach((one) -> visit(field + "[]", one));
+        }
+        else if (value != null && !(value instanceof Record) && value.getClass().getName().startsWith("io.processhub.")
+                && !value.getClass().isHidden() && !value.getClass().isEnum() && this.seen.add(value)) {
+            for (Class<?> type = value.getClass(); type != Object.class; type = type.getSuperclass()) {
+                visitFields(type, value);
+            }
+        }
+    }
+
+    private void visitFields(Class<?> type, Object value) {
+        for (Field own : type.getDeclaredFields()) {
+            if (!Modifier.isStatic(own.getModifiers()) && !own.getType().isPrimitive()) {
+                visit(type.getSimpleName() + "." + own.getName(), read(own, value));
+            }
+        }
+    }
+
+    private static Object read(Field field, Object owner) {
+        try {
+            field.setAccessible(true);
+            return field.get(owner);
+        }
+        catch (IllegalAccessException ex) {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+}

@@ -1,0 +1,42 @@
+package io.processhub.support;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.durability.JdbcArbiter;
+import io.processhub.internal.runtime.Arbiter;
+import org.h2.jdbcx.JdbcConnectionPool;
+
+/** Creates H2 databases for tests. */
+public final class H2Databases {
+
+    private H2Databases() {
+    }
+
+    /** Create an in-memory database that lasts until the JVM exits. */
+    public static DataSource inMemory() {
+        return JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", "");
+    }
+
+    /**
+     * Return a factory for the arbiters of a hub's members, which share one in-memory
+     * database.
+     */
+    public static Supplier<Arbiter> arbiters(String hubId) {
+        DataSource database = inMemory();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForArbiter(database);
+        return () -> new JdbcArbiter(database, tables, hubId, Duration.ofSeconds(1));
+    }
+
+    /** Create a file-based database in the given directory. */
+    public static JdbcConnectionPool inFile(Path directory) {
+        return JdbcConnectionPool.create("jdbc:h2:file:" + directory.resolve("children"), "sa", "");
+    }
+
+}

@@ -1,0 +1,84 @@
+package io.processhub.support;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A MariaDB server for one test class, started from the local installation on a free
+ * loopback port. It also accepts connections from the MySQL driver.
+ */
+public final class MariaDbServer implements AutoCloseable {
+
+    private static final String MISSING = "not tested with MariaDB: mariadbd is not installed"
+            + " (.ci/tools installs it if permitted; Debian: mariadb-server)";
+
+    private final Path directory;
+
+    private final int port;
+
+    private final DatabaseProcess server;
+
+    /** Start the server, or skip the test with a message if MariaDB is not installed. */
+    public static MariaDbServer startOrSkip() {
+        assumeThat(DatabaseProcess.program("mariadbd").isPresent()).as(MISSING).isTrue();
+        return new MariaDbServer();
+    }
+
+    private MariaDbServer() {
+        try {
+            this.directory = Files.createTempDirectory("processhub-mariadb");
+            this.port = DatabaseProcess.freePort();
+            DatabaseProcess.chown(this.directory, "mysql");
+            String data = "--datadir=" + this.directory.resolve("data");
+            DatabaseProcess.run(DatabaseProcess.commandAs("mysql", "mariadb-install-db", "--no-defaults", data,
+                    "--skip-test-db", "--auth-root-authentication-method=normal"));
+            this.server = new DatabaseProcess("KILL",
+                    DatabaseProcess.commandAs("mysql", "mariadbd", "--no-defaults", data, "--bind-address=127.0.0.1",
+                            "--port=" + this.port, "--socket=" + this.directory.resolve("socket"),
+                            "--innodb-flush-log-at-trx-commit=0"),
+                    this.directory.resolve("log"));
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        await().atMost(Duration.ofSeconds(60))
+            .ignoreExceptions()
+            .until(() -> new JdbcTemplate(database("mariadb", "")).queryForList("select 1").size() == 1);
+        new JdbcTemplate(database("mariadb", "")).execute("create database hub");
+    }
+
+    /**
+     * Return a data source that uses the given driver, {@code mariadb} or {@code mysql}.
+     */
+    public DataSource database(String driver) {
+        return database(driver, "hub");
+    }
+
+    private DataSource database(String driver, String name) {
+        return new DriverManagerDataSource("jdbc:" + driver + "://127.0.0.1:" + this.port + "/" + name, "root", "");
+    }
+
+    @Override
+    public void close() {
+        try {
+            this.server.kill();
+            FileSystemUtils.deleteRecursively(this.directory);
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+}

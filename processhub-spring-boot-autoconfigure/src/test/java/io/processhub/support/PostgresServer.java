@@ -1,0 +1,120 @@
+package io.processhub.support;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import org.postgresql.ds.PGSimpleDataSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.FileSystemUtils;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A PostgreSQL server for a test, started from the local installation on a free loopback
+ * port.
+ */
+public final class PostgresServer implements AutoCloseable {
+
+    private static final String MISSING = "not tested with PostgreSQL: initdb and postgres are not installed"
+            + " (.ci/tools installs them if permitted; Debian: postgresql)";
+
+    private final Path directory;
+
+    private final int port;
+
+    private DatabaseProcess server;
+
+    /**
+     * Start the server, or skip the test with a message if PostgreSQL is not installed.
+     */
+    public static PostgresServer startOrSkip() {
+        assumeThat(DatabaseProcess.program("initdb").isPresent() && DatabaseProcess.program("postgres").isPresent())
+            .as(MISSING)
+            .isTrue();
+        return new PostgresServer();
+    }
+
+    private PostgresServer() {
+        try {
+            this.directory = Files.createTempDirectory("processhub-postgres");
+            this.port = DatabaseProcess.freePort();
+            DatabaseProcess.chown(this.directory, "postgres");
+            DatabaseProcess.run(DatabaseProcess.commandAs("postgres", "initdb", "-D", data(), "-U", "test", "-A",
+                    "trust", "-E", "UTF8", "--no-sync"));
+            this.server = startServer();
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        awaitReady();
+    }
+
+    public DataSource database() {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(url());
+        return database;
+    }
+
+    public String url() {
+        return "jdbc:postgresql://127.0.0.1:" + this.port + "/postgres?user=test&connectTimeout=2";
+    }
+
+    /** Require a password from every user but {@code test}. */
+    public void requirePasswords() throws IOException {
+        Files.writeString(Path.of(data(), "pg_hba.conf"),
+                "host all test 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
+        new JdbcTemplate(database()).execute("select pg_reload_conf()");
+    }
+
+    /** Kill the server to simulate a crash. */
+    public void kill() {
+        this.server.kill();
+    }
+
+    /** Restart the server with the same data and port. */
+    public void restart() {
+        try {
+            this.server = startServer();
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        awaitReady();
+    }
+
+    private DatabaseProcess startServer() throws IOException {
+        return new DatabaseProcess("QUIT",
+                DatabaseProcess.commandAs("postgres", "postgres", "-D", data(), "-h", "127.0.0.1", "-p",
+                        String.valueOf(this.port), "-k", this.directory.toString(), "-F"),
+                this.directory.resolve("log"));
+    }
+
+    private void awaitReady() {
+        await().atMost(Duration.ofSeconds(60))
+            .ignoreExceptions()
+            .until(() -> new JdbcTemplate(database()).queryForList("select 1").size() == 1);
+    }
+
+    private String data() {
+        return this.directory.resolve("data").toString();
+    }
+
+    @Override
+    public void close() {
+        try {
+            kill();
+            FileSystemUtils.deleteRecursively(this.directory);
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+}

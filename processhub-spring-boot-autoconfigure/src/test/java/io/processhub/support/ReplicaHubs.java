@@ -1,0 +1,142 @@
+package io.processhub.support;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.RedundancyStrategy;
+import io.processhub.StartOptions;
+import io.processhub.StartResult;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.support.TestHubs.TestMember;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A test cluster whose replicas all report to one {@link RoleRecorder}. */
+public final class ReplicaHubs implements AutoCloseable {
+
+    private final RedundancyStrategy redundancy;
+
+    private final TestHubs hubs;
+
+    private final RoleRecorder record = new RoleRecorder();
+
+    private final Map<TestMember, RoleRecorder.MemberToken> places = new HashMap<>();
+
+    public ReplicaHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
+        this.redundancy = redundancy;
+        this.hubs = new TestHubs(redundancy, tolerance);
+    }
+
+    public void disableQuarantine() {
+        this.hubs.disableQuarantine();
+    }
+
+    public RoleRecorder record() {
+        return this.record;
+    }
+
+    public List<TestMember> members() {
+        return this.hubs.members();
+    }
+
+    public void join(int count) throws InterruptedException {
+        for (int i = 0; i < count; i++) {
+            RoleRecorder.MemberToken place = new RoleRecorder.MemberToken();
+            this.places.put(this.hubs.join(() -> this.record.workers(place)), place);
+        }
+    }
+
+    public void kill(TestMember member) {
+        this.record.kill(Objects.requireNonNull(this.places.remove(member)));
+        this.hubs.kill(member);
+    }
+
+    public void leave(TestMember member) throws InterruptedException {
+        this.hubs.leave(member);
+    }
+
+    /**
+     * Wait until the registry map's backups are complete, so that a kill loses no
+     * records.
+     */
+    public void awaitBackups() {
+        this.hubs.awaitMembers(members().size());
+        this.hubs.awaitBackups();
+    }
+
+    public StartResult start(int children) throws Exception {
+        List<ChildSpec> specs = IntStream.range(0, children)
+            .mapToObj((i) -> ChildSpec.of("c" + i, "replica", null))
+            .toList();
+        return members().getFirst().template.startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60)))
+            .get(60, TimeUnit.SECONDS)
+            .orThrow();
+    }
+
+    public Map<ChildKey, List<Member>> owners() {
+        TestMember first = members().getFirst();
+        List<ChildSpec> specs = first.template.children().stream().map(ChildRecord::spec).toList();
+        return new ConsistentHashing().owners(specs, first.hub.members(), this.redundancy.copies(members().size()));
+    }
+
+    /**
+     * Wait until every replica runs on an owner with the expected claim, and all views
+     * agree.
+     */
+    public void awaitOnOwners(int children) {
+        await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
+            Map<ChildKey, Set<MemberId>> due = new HashMap<>();
+            owners().forEach((key, owning) -> due.put(key, ids(owning)));
+            assertThat(due).hasSize(children);
+            Map<ChildKey, List<Claim>> claims = claims(members().getFirst());
+            assertThat(holders(claims)).isEqualTo(due);
+            members().forEach((member) -> assertThat(claims(member)).isEqualTo(claims));
+            members().forEach((member) -> assertRunsItsClaims(member, claims));
+        });
+    }
+
+    private static Set<MemberId> ids(List<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    private static Map<ChildKey, List<Claim>> claims(TestMember member) {
+        return member.template.children().stream().collect(Collectors.toMap(ChildRecord::key, ChildRecord::claims));
+    }
+
+    private static Map<ChildKey, Set<MemberId>> holders(Map<ChildKey, List<Claim>> claims) {
+        Map<ChildKey, Set<MemberId>> holders = new HashMap<>();
+        claims.forEach((key, held) -> holders.put(key, held.stream().map(Claim::member).collect(Collectors.toSet())));
+        return holders;
+    }
+
+    private static void assertRunsItsClaims(TestMember member, Map<ChildKey, List<Claim>> claims) {
+        Map<ChildKey, String> held = new HashMap<>();
+        claims.forEach((key, all) -> all.stream()
+            .filter((claim) -> claim.member().equals(member.id()))
+            .forEach((claim) -> held.put(key, claim.role() + " " + claim.epoch())));
+        Map<ChildKey, String> running = new HashMap<>();
+        member.workers.running().forEach((key, child) -> running.put(key, child.role() + " " + child.epoch()));
+        assertThat(running).isEqualTo(held);
+    }
+
+    @Override
+    public void close() {
+        this.hubs.close();
+    }
+
+}

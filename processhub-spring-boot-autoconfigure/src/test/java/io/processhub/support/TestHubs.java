@@ -1,0 +1,346 @@
+package io.processhub.support;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.DistributionStrategy;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.MigrationStrategy;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.RedundancyStrategy;
+import io.processhub.RestartPolicy;
+import io.processhub.SynchronizationStrategy;
+import io.processhub.coordination.HubSettings;
+import io.processhub.coordination.LeaseSettings;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.hazelcast.MapQuorum;
+import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.event.HubListener;
+import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.migration.ColdSwap;
+import io.processhub.partition.Divergence;
+import io.processhub.redundancy.Singularity;
+import io.processhub.synchronization.PubSub;
+import io.processhub.test.FreePorts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * A test cluster in this JVM. Each member of the hub has its own Hazelcast member on a
+ * free loopback port.
+ */
+public final class TestHubs implements AutoCloseable {
+
+    private final HazelcastSettings hazelcast;
+
+    private HubSettings settings;
+
+    private final List<TestMember> members = new ArrayList<>();
+
+    private boolean recordRegistryEvents;
+
+    private Supplier<Arbiter> arbiter = () -> Arbiter.NONE;
+
+    private Function<StateStore, StateSettings> states = (store) -> new StateSettings(store, new JsonStateSerializer(),
+            StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT);
+
+    public TestHubs() {
+        this(RestartPolicy.DEFAULT);
+    }
+
+    public TestHubs(RestartPolicy restart) {
+        this(restart, new ConsistentHashing());
+    }
+
+    public TestHubs(PartitionToleranceStrategy partitionTolerance) {
+        this(RestartPolicy.DEFAULT, new ConsistentHashing(), partitionTolerance, new PubSub(Duration.ofSeconds(5)));
+    }
+
+    public TestHubs(SynchronizationStrategy synchronization) {
+        this(RestartPolicy.DEFAULT, new ConsistentHashing(), new Divergence(), synchronization);
+    }
+
+    public TestHubs(RestartPolicy restart, DistributionStrategy distribution) {
+        this(restart, distribution, new Divergence(), new PubSub(Duration.ofSeconds(5)));
+    }
+
+    public TestHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy partitionTolerance) {
+        this(redundancy, partitionTolerance, new ColdSwap());
+    }
+
+    public TestHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy partitionTolerance,
+            MigrationStrategy migration) {
+        this(RestartPolicy.DEFAULT, new ConsistentHashing(), redundancy, partitionTolerance,
+                new PubSub(Duration.ofSeconds(5)), migration);
+    }
+
+    public TestHubs(MigrationStrategy migration) {
+        this(RestartPolicy.DEFAULT, new ConsistentHashing(), new Singularity(), new Divergence(),
+                new PubSub(Duration.ofSeconds(5)), migration);
+    }
+
+    private TestHubs(RestartPolicy restart, DistributionStrategy distribution,
+            PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization) {
+        this(restart, distribution, new Singularity(), partitionTolerance, synchronization, new ColdSwap());
+    }
+
+    public TestHubs(RestartPolicy restart, DistributionStrategy distribution, RedundancyStrategy redundancy,
+            PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization,
+            MigrationStrategy migration) {
+        this.settings = new HubSettings("test", distribution, redundancy, migration, synchronization,
+                partitionTolerance, LeaseSettings.DEFAULT, restart);
+        this.hazelcast = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
+            .withPorts(FreePorts.first(8), 8);
+    }
+
+    /**
+     * Disable the quarantine on members that join from now on, for tests that kill a
+     * member every few seconds.
+     */
+    void disableQuarantine() {
+        this.settings = this.settings.withCrashWindow(Duration.ZERO);
+    }
+
+    /** Set the state configuration of members that join from now on. */
+    public TestHubs withStateSettings(Function<StateStore, StateSettings> states) {
+        this.states = states;
+        return this;
+    }
+
+    /** Set the arbiter of members that join from now on. */
+    public TestHubs arbitratedBy(Supplier<Arbiter> arbiter) {
+        this.arbiter = arbiter;
+        return this;
+    }
+
+    /** Make members that join from now on record registry events too. */
+    public TestHubs recordRegistryEvents() {
+        this.recordRegistryEvents = true;
+        return this;
+    }
+
+    /**
+     * Records events. Like most applications, it does not subscribe to registry events
+     * unless the test requests them.
+     */
+    private record Listener(ConcurrentLinkedQueue<ProcessHubEvent> events,
+            boolean registryEvents) implements HubListener {
+
+        @Override
+        public void accept(ProcessHubEvent event) {
+            this.events.add(event);
+        }
+
+        @Override
+        public boolean wants(Class<? extends ProcessHubEvent> kind) {
+            return this.registryEvents
+                    || kind != ProcessHubEvent.RegistryInserted.class && kind != ProcessHubEvent.RegistryRemoved.class;
+        }
+
+    }
+
+    /** One member of the hub. */
+    public static final class TestMember {
+
+        public final HazelcastInstance instance;
+
+        public final TestChildTypes workers;
+
+        public final LocalHub hub;
+
+        public final ProcessHubTemplate template;
+
+        public final ConcurrentLinkedQueue<ProcessHubEvent> events = new ConcurrentLinkedQueue<>();
+
+        public final MapQuorum guard;
+
+        TestMember(HazelcastInstance instance, TestChildTypes workers, HubSettings settings, MapQuorum guard,
+                StateSettings states, Arbiter arbiter, boolean rows) {
+            this.guard = guard;
+            this.instance = instance;
+            this.workers = workers;
+            this.hub = new LocalHub(settings, 1, Map.of(), Member.Application.UNKNOWN,
+                    new HazelcastCluster(instance, settings.hubId()),
+                    new HazelcastRegistryMap(instance, settings.hubId()), states, workers, guard, arbiter,
+                    new Listener(this.events, rows), ChildObserver.NONE, ExecutionSettings.DEFAULT);
+            this.template = new ProcessHubTemplate(this.hub);
+        }
+
+        public MemberId id() {
+            return this.hub.localMember().id();
+        }
+
+        /** Terminate the member without notice, as a crash would. */
+        public void kill() {
+            this.instance.getLifecycleService().terminate();
+        }
+
+        void leave(Duration timeout) throws InterruptedException {
+            this.hub.stop(timeout);
+            this.instance.shutdown();
+        }
+
+    }
+
+    public TestMember join() throws InterruptedException {
+        return join(TestChildTypes::new);
+    }
+
+    public TestMember join(Supplier<TestChildTypes> workers) throws InterruptedException {
+        MapQuorum guard = new MapQuorum(0);
+        Config config = HazelcastConfigs.of(this.hazelcast);
+        if (this.settings.partitionTolerance().quorum(1) > 0) {
+            HazelcastConfigs.protect(config, this.settings.hubId(), guard);
+        }
+        return join(HazelcastMember.start(config), workers.get(), guard);
+    }
+
+    /** Add a member that uses a Hazelcast instance started by the test. */
+    public TestMember join(HazelcastInstance instance, TestChildTypes workers) throws InterruptedException {
+        return join(instance, workers, new MapQuorum(0));
+    }
+
+    private TestMember join(HazelcastInstance instance, TestChildTypes workers, MapQuorum guard)
+            throws InterruptedException {
+        StateStore store = new HazelcastStateStore(instance, this.settings.hubId());
+        TestMember member = new TestMember(instance, workers, this.settings, guard, this.states.apply(store),
+                this.arbiter.get(), this.recordRegistryEvents);
+        member.hub.start();
+        this.members.add(member);
+        awaitMembers(this.members.size());
+        return member;
+    }
+
+    /** Start a Hazelcast member without a hub. */
+    public HazelcastInstance startHazelcast() {
+        return HazelcastMember.start(this.hazelcast);
+    }
+
+    public List<TestMember> members() {
+        return this.members;
+    }
+
+    public void awaitMembers(int count) {
+        await().atMost(Duration.ofSeconds(60))
+            .until(() -> this.members.stream().allMatch((member) -> member.hub.members().size() == count));
+    }
+
+    /**
+     * Return whether every hub receives the votes of all members. Until then, quorum can
+     * be lost briefly when a new voter has been added but has not voted yet.
+     */
+    public static boolean haveAllVotes(Stream<LocalHub> hubs) {
+        List<LocalHub> all = hubs.toList();
+        return all.stream().allMatch((hub) -> hub.quorum().held() && hub.quorum().visible() == all.size());
+    }
+
+    /** Wait until the maps' backups are complete, so that a kill loses no data. */
+    public void awaitBackups() {
+        await().atMost(Duration.ofSeconds(60))
+            .until(() -> HazelcastBackups.areComplete(this.members.getFirst().instance));
+    }
+
+    public void kill(TestMember member) {
+        this.members.remove(member);
+        member.kill();
+    }
+
+    public void leave(TestMember member) throws InterruptedException {
+        leave(member, Duration.ofSeconds(30));
+    }
+
+    /** Make a member leave, even if children remain on it after the timeout. */
+    public void leave(TestMember member, Duration timeout) throws InterruptedException {
+        this.members.remove(member);
+        member.leave(timeout);
+    }
+
+    /** Return the member that runs each child, and fail if a child runs twice. */
+    public Map<ChildKey, MemberId> running() {
+        Map<ChildKey, TestMember> running = new HashMap<>();
+        for (TestMember member : this.members) {
+            member.workers.running().keySet().forEach((key) -> {
+                TestMember other = running.put(key, member);
+                // Check again, because the child may have moved since the other member
+                // was read.
+                assertThat(other != null && other.workers.running().containsKey(key)).as("%s runs twice", key)
+                    .isFalse();
+            });
+        }
+        Map<ChildKey, MemberId> places = new HashMap<>();
+        running.forEach((key, member) -> places.put(key, member.id()));
+        return places;
+    }
+
+    /** Wait until the given number of children run and every view shows where. */
+    public Map<ChildKey, MemberId> awaitRunning(int count) {
+        return awaitRunning(count, Duration.ofSeconds(30));
+    }
+
+    public Map<ChildKey, MemberId> awaitRunning(int count, Duration atMost) {
+        // Return the verified snapshot, because another migration may already have begun.
+        AtomicReference<Map<ChildKey, MemberId>> found = new AtomicReference<>(Map.of());
+        await().atMost(atMost).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+            Map<ChildKey, MemberId> running = running();
+            assertThat(running).hasSize(count);
+            for (TestMember member : this.members) {
+                assertThat(claims(member)).isEqualTo(running);
+            }
+            found.set(running);
+        });
+        return found.get();
+    }
+
+    public static Map<ChildKey, MemberId> claims(TestMember member) {
+        Map<ChildKey, MemberId> claims = new HashMap<>();
+        for (ChildRecord row : member.template.children()) {
+            row.active().ifPresent((claim) -> claims.put(row.key(), claim.member()));
+        }
+        return claims;
+    }
+
+    /** Terminate all members at once, so that none takes over the children of another. */
+    @Override
+    public void close() {
+        this.members.parallelStream().forEach(TestMember::kill);
+        for (TestMember member : this.members) {
+            try {
+                member.hub.stop(Duration.ofMillis(1));
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+}

@@ -1,0 +1,49 @@
+package io.processhub.support;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Starts separate JVMs with the test class path. */
+public final class TestJvm {
+
+    private TestJvm() {
+    }
+
+    /**
+     * Run a main class in a new JVM.
+     * @param options the JVM options
+     * @param classPath entries to put before the test class path
+     * @param log the file that receives the JVM's output
+     */
+    public static Process start(Class<?> main, List<String> options, List<Path> classPath, Path log,
+            List<String> arguments) throws IOException {
+        return builder(main, options, classPath, log, arguments).start();
+    }
+
+    /**
+     * Prepare the process that {@link #start} runs, so that its environment can be
+     * changed.
+     */
+    static ProcessBuilder builder(Class<?> main, List<String> options, List<Path> classPath, Path log,
+            List<String> arguments) {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms256m",
+                        "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
+                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                        // Members with different partition counts cannot join each other.
+                        "-Dhazelcast.partition.count=" + Integer.getInteger("hazelcast.partition.count", 271)));
+        if (System.getProperty("processhub.long") != null) {
+            command.add("-Dprocesshub.long=" + System.getProperty("processhub.long"));
+        }
+        command.addAll(options);
+        List<String> path = new ArrayList<>(classPath.stream().map(Path::toString).toList());
+        path.add(System.getProperty("java.class.path"));
+        command.addAll(List.of("-cp", String.join(File.pathSeparator, path), main.getName()));
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    }
+
+}

@@ -1,0 +1,63 @@
+package io.processhub.support;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.HubProcess;
+
+/** A child that records its running instances across all applications in this JVM. */
+@HubProcess("tracked")
+public class TrackedChild implements ChildProcess<TrackedChild.Args> {
+
+    /** The number of running instances, by test scope and child ID. */
+    private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
+
+    private static final Set<String> DUPLICATES = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The child's arguments.
+     *
+     * @param scope a prefix that is unique to each test
+     */
+    public record Args(String scope) {
+    }
+
+    public static int running(String scope) {
+        return (int) RUNNING.entrySet()
+            .stream()
+            .filter((entry) -> entry.getKey().startsWith(scope + "/") && entry.getValue().get() == 1)
+            .count();
+    }
+
+    public static boolean isRunning(String scope, String key) {
+        AtomicInteger count = RUNNING.get(scope + "/" + key);
+        return count != null && count.get() > 0;
+    }
+
+    /** Return the children that have ever had two concurrent instances. */
+    public static Set<String> duplicates() {
+        return DUPLICATES;
+    }
+
+    @Override
+    public void run(ChildContext<Args> child) throws InterruptedException {
+        String name = child.args().scope() + "/" + child.key();
+        AtomicInteger count = RUNNING.computeIfAbsent(name, (key) -> new AtomicInteger());
+        if (count.incrementAndGet() > 1) {
+            DUPLICATES.add(name);
+        }
+        try {
+            while (child.isActive()) {
+                child.sleep(java.time.Duration.ofHours(1));
+            }
+        }
+        finally {
+            count.decrementAndGet();
+        }
+    }
+
+}

@@ -1,0 +1,131 @@
+package io.processhub.test;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildSpec;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Checks that tests do not interfere with a running application whose database they
+ * share.
+ */
+class SharedDatabaseClusterTest {
+
+    @TempDir
+    private static Path directory;
+
+    private static ConfigurableApplicationContext live;
+
+    private static Map<String, String> settings() {
+        return Map.of("spring.datasource.url", "jdbc:h2:file:" + directory.resolve("shared"),
+                "processhub.durability.initialize-schema", "always", "processhub.partition-tolerance.strategy",
+                "database");
+    }
+
+    private static String[] properties() {
+        return settings().entrySet().stream().map(Object::toString).toArray(String[]::new);
+    }
+
+    @BeforeAll
+    static void startApplication() {
+        live = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+            .run(Stream
+                .concat(Stream.of(new TestCluster().properties(properties())),
+                        Stream.of("processhub.durability.store=jdbc"))
+                .map((property) -> "--" + property)
+                .toArray(String[]::new));
+        live.getBean(ProcessHubTemplate.class).start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
+    }
+
+    @AfterAll
+    static void stopApplication() {
+        live.close();
+    }
+
+    private static List<List<Map<String, Object>>> rows() {
+        JdbcTemplate jdbc = new JdbcTemplate(live.getBean(DataSource.class));
+        return List.of(jdbc.queryForList("select hub_id, ruling, voters from PROCESSHUB_RULING"),
+                jdbc.queryForList("select hub_id, child_key, epoch, removed_at from PROCESSHUB_CHILD"));
+    }
+
+    @Test
+    void springBootTestIsIsolatedAndLeavesTablesUnchanged() {
+        List<?> before = rows();
+        TestContext test = new TestContextManager(ApplicationTestClass.class).getTestContext();
+        try {
+            ProcessHubTemplate hub = test.getApplicationContext().getBean(ProcessHubTemplate.class);
+            await().atMost(Duration.ofSeconds(30)).until(() -> hub.quorum().held());
+            assertThat(hub.children()).isEmpty();
+            hub.start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
+            hub.stop("live").join().orThrow();
+            hub.start(ChildSpec.of("left-running", SleepingChild.class)).join().orThrow();
+        }
+        finally {
+            test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+        }
+        assertThat(rows()).isEqualTo(before);
+    }
+
+    @Test
+    void aClusterTestKitHasItsOwnArbiterRow() {
+        List<?> before = rows();
+        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+            .properties(properties())
+            .properties("spring.main.web-application-type=none")
+            .start(2)) {
+            cluster.leave(cluster.members().getFirst());
+            cluster.hub().start(ChildSpec.of("a", SleepingChild.class)).join().orThrow();
+            cluster.awaitRunning("a");
+        }
+        assertThat(rows()).isEqualTo(before);
+    }
+
+    @PlainApplication
+    @ImportAutoConfiguration(DataSourceAutoConfiguration.class)
+    @Import(SleepingChild.class)
+    static class Application {
+
+    }
+
+    @SpringBootTest(classes = Application.class, webEnvironment = WebEnvironment.NONE,
+            properties = "processhub.durability.store=jdbc")
+    static class ApplicationTestClass {
+
+        @DynamicPropertySource
+        static void database(DynamicPropertyRegistry registry) {
+            settings().forEach((name, value) -> registry.add(name, () -> value));
+        }
+
+    }
+
+}

@@ -1,0 +1,18 @@
+package io.processhub.test;
+
+import java.time.Duration;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.HubProcess;
+
+/** A child that sleeps until it is stopped. */
+@HubProcess("guest")
+class SleepingChild implements ChildProcess<Void> {
+
+    @Override
+    public void run(ChildContext<Void> child) throws InterruptedException {
+        child.sleep(Duration.ofDays(1));
+    }
+
+}

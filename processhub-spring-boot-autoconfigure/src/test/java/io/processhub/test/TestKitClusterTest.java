@@ -1,0 +1,202 @@
+package io.processhub.test;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+import com.hazelcast.core.Hazelcast;
+import io.processhub.ChildSpec;
+import io.processhub.Member;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
+
+class TestKitClusterTest {
+
+    private static ClusterTestKit cluster(int members, String... properties) {
+        return ClusterTestKit.of(LiveApplication.class)
+            .properties("spring.main.web-application-type=none")
+            .properties(properties)
+            .start(members);
+    }
+
+    private static Map<String, TestMember> start(ClusterTestKit cluster, int children) {
+        cluster.hub()
+            .startAll(IntStream.range(0, children)
+                .mapToObj((i) -> ChildSpec.of("guest-" + i, SleepingChild.class))
+                .toList())
+            .join()
+            .orThrow();
+        return cluster.awaitAllRunning();
+    }
+
+    @Test
+    void membersJoinLeaveAndDieAndAllChildrenRun() {
+        int before = Hazelcast.getAllHazelcastInstances().size();
+        try (ClusterTestKit cluster = cluster(2)) {
+            assertThat(new HashSet<>(start(cluster, 30).values())).hasSize(2);
+            TestMember third = cluster.join("processhub.cluster.labels.zone=c");
+            assertThat(third.hub().localMember().labels()).containsEntry("zone", "c");
+            TestMember first = cluster.members().getFirst();
+            cluster.leave(first);
+            assertThat(cluster.awaitAllRunning()).hasSize(30).doesNotContainValue(first);
+            cluster.kill(third);
+            assertThat(cluster.awaitAllRunning()).hasSize(30).doesNotContainValue(third);
+        }
+        assertThat(Hazelcast.getAllHazelcastInstances()).hasSize(before);
+    }
+
+    @Test
+    void theLargerSideOfASplitTakesOverAndTheSmallerOneRunsNothing() {
+        try (ClusterTestKit cluster = cluster(3, "spring.config.location=classpath:large-cluster.yml")) {
+            start(cluster, 30);
+            TestMember lost = cluster.awaitRunning("guest-0");
+            cluster.split(lost);
+            assertThat(lost.hub().members()).extracting(Member::id).containsExactly(lost.hub().localMember().id());
+            assertThat(cluster.awaitRunningElsewhere("guest-0", lost)).isNotSameAs(lost);
+            cluster.heal();
+            assertThat(cluster.awaitAllRunning()).hasSize(30);
+        }
+    }
+
+    @Test
+    void withoutQuorumStrategyBothSidesRunChildUntilHealed() {
+        try (ClusterTestKit cluster = cluster(2)) {
+            start(cluster, 1);
+            List<TestMember> members = cluster.members();
+            assertThatIllegalArgumentException().isThrownBy(cluster::split).withMessageStartingWith("side: []");
+            assertThatIllegalArgumentException().isThrownBy(() -> cluster.split(members.getFirst(), members.getLast()))
+                .withMessageEndingWith("but not all)");
+            cluster.split(members.getFirst());
+            members.forEach((member) -> await().until(() -> member.runs("guest-0")));
+            assertThat(cluster.running("guest-0")).containsExactlyElementsOf(members);
+            cluster.heal();
+            assertThat(members).contains(cluster.awaitRunning("guest-0"));
+        }
+    }
+
+    @Test
+    void invalidMemberCountIsRejected() {
+        assertThatIllegalArgumentException().isThrownBy(() -> cluster(-1)).withMessageStartingWith("members: -1");
+        assertThatIllegalArgumentException().isThrownBy(() -> cluster(6)).withMessageStartingWith("members: 6");
+    }
+
+    @Test
+    void primaryHubIsAwaitedWhenThereAreSeveral() {
+        try (ClusterTestKit cluster = cluster(1, "spring.config.location=classpath:large-hubs.yml",
+                "processhub.hubs.feeds.partition-tolerance.static-quorum.quorum-size=1")) {
+            assertThat(start(cluster, 2)).hasSize(2);
+        }
+    }
+
+    @Test
+    void failedMemberStartLeaksNoInstance() {
+        int before = Hazelcast.getAllHazelcastInstances().size();
+        assertThatExceptionOfType(BeanCreationException.class)
+            .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, OnlyOnce.class)
+                .properties("spring.main.web-application-type=none")
+                .start(2))
+            .withMessageContaining("only once");
+        assertThatExceptionOfType(NoSuchBeanDefinitionException.class)
+            .isThrownBy(() -> cluster(1, "processhub.enabled=false"));
+        assertThat(Hazelcast.getAllHazelcastInstances()).hasSize(before);
+    }
+
+    @Test
+    void applicationHazelcastInstanceIsRejectedAndShutDown() {
+        int before = Hazelcast.getAllHazelcastInstances().size();
+        assertThatIllegalStateException()
+            .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, IsolationByDefaultJvmTest.OwnHazelcast.class)
+                .properties("spring.main.web-application-type=none")
+                .start(1))
+            .withMessageStartingWith("The application provides its own Hazelcast instance");
+        assertThat(Hazelcast.getAllHazelcastInstances()).hasSize(before);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void killAndCloseLogNoErrors(CapturedOutput output) {
+        try (ClusterTestKit cluster = cluster(2)) {
+            cluster.kill(cluster.members().getLast());
+        }
+        assertThat(output).contains("Started LiveApplication")
+            .doesNotContain(" ERROR ")
+            .doesNotContain("Terminating forcefully");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void leavingMemberLogsWhereChildrenMovedWithoutWarnings(CapturedOutput output) {
+        try (ClusterTestKit cluster = cluster(3)) {
+            Map<String, TestMember> before = start(cluster, 30);
+            TestMember first = cluster.members().getFirst();
+            long moved = before.values().stream().filter(first::equals).count();
+            cluster.leave(first);
+            assertThat(Pattern.compile("(\\d+) children moved to 127").matcher(output).results())
+                .extracting((part) -> Long.valueOf(part.group(1)))
+                .satisfies((parts) -> assertThat(parts.stream().mapToLong(Long::longValue).sum()).isEqualTo(moved));
+            cluster.leave(cluster.members().getFirst());
+            cluster.leave(cluster.members().getFirst());
+        }
+        assertThat(output).contains("30 children were not handed over because no other member could accept them")
+            .doesNotContain(" WARN ")
+            .doesNotContain(" ERROR ");
+    }
+
+    @Test
+    void operationsOnKilledMemberAreRejected() {
+        try (ClusterTestKit cluster = cluster(1)) {
+            TestMember gone = cluster.members().getFirst();
+            cluster.kill(gone);
+            assertThat(List.<Consumer<TestMember>>of(cluster::kill, cluster::leave, cluster::split))
+                .allSatisfy((again) -> assertThatIllegalArgumentException().isThrownBy(() -> again.accept(gone))
+                    .withMessageStartingWith("member: " + gone + " (expected: a running member"));
+            assertThatIllegalStateException().isThrownBy(cluster::hub)
+                .withMessageStartingWith("the cluster has no members");
+            assertThat(gone.network().port()).as("the port remains known after the kill").isPositive();
+        }
+    }
+
+    @Test
+    void aClusterNeedsAnApplication() {
+        assertThatIllegalArgumentException().isThrownBy(ClusterTestKit::of).withMessageStartingWith("sources: none");
+    }
+
+    @Test
+    void aClusterHasAtMostFiveMembers() {
+        assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> cluster(6))
+            .withMessage("members: 6 (expected: at most 5)");
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class OnlyOnce {
+
+        private static final AtomicBoolean made = new AtomicBoolean();
+
+        @Bean
+        String made() {
+            if (made.getAndSet(true)) {
+                throw new IllegalStateException("only once");
+            }
+            return "made";
+        }
+
+    }
+
+}
