@@ -1,7 +1,9 @@
 package io.processhub;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,74 @@ public interface ChildContext<A extends @Nullable Object> {
      * last valid checkpoint is retained
      */
     void checkpoint(Object state);
+
+    /**
+     * Save the state so that it survives a crash. Unlike a {@linkplain #checkpoint
+     * checkpoint}, the write is confirmed: a durable child's state is committed to the
+     * database, and any other state is held by a backup member. In a cluster of one
+     * member, a state that is not durable exists only in that member's memory.
+     * <p>
+     * On the thread of a call, this method returns at once. When the called method
+     * returns or throws, the hub writes its last saved state, its alarm and the reply for
+     * its idempotency key atomically, and only then replies and starts the next call. On
+     * any other thread, this method waits as {@link #saveAndWait} does.
+     * <p>
+     * If the write is not confirmed within {@code processhub.save-timeout}, the caller
+     * receives a {@link ChildCallException} and the child restarts from the stored state,
+     * which may or may not include the write.
+     * @param state the state to save; it is serialized immediately
+     * @throws ChildStateException if the child does not implement {@link Handover} or is
+     * not the only active replica, if the state cannot be serialized or exceeds
+     * {@code processhub.max-state-size}, or if this method waits and the write is not
+     * confirmed. An active child then restarts from the stored state.
+     */
+    default void save(Object state) {
+        throw new UnsupportedOperationException("save");
+    }
+
+    /**
+     * {@linkplain #save Save} the state and wait for the confirmation, even within a
+     * call. Use it before an external action that must not precede the write. If the
+     * member dies between this write and the end of a call with an idempotency key, the
+     * retry fails with an unknown outcome instead of receiving a reply.
+     * @param state the state to save
+     * @throws ChildStateException for the same reasons as {@link #save}
+     */
+    default void saveAndWait(Object state) {
+        throw new UnsupportedOperationException("saveAndWait");
+    }
+
+    /**
+     * Set the child's only alarm, replacing any earlier one. The hub invokes
+     * {@link AlarmListener#onAlarm()} at least once, at or after this time, and activates
+     * a passivated entity to do so. The alarm is stored with the state and confirmed like
+     * a {@linkplain #save save}.
+     * @param time the time of the alarm; a time in the past is due at once
+     * @throws ChildStateException if the child does not implement {@link AlarmListener}
+     * or is not the only active replica, if a member of the cluster is too old to support
+     * alarms, or if this method waits and the write is not confirmed
+     */
+    default void setAlarm(Instant time) {
+        throw new UnsupportedOperationException("setAlarm");
+    }
+
+    /**
+     * Cancel the alarm, if one is set. The change is confirmed like a {@linkplain #save
+     * save}.
+     * @throws ChildStateException for the same reasons as {@link #setAlarm}
+     */
+    default void cancelAlarm() {
+        throw new UnsupportedOperationException("cancelAlarm");
+    }
+
+    /**
+     * Return the time of the alarm. It remains set while {@link AlarmListener#onAlarm()}
+     * runs.
+     * @return the time, or an empty optional if no alarm is set
+     */
+    default Optional<Instant> alarm() {
+        return Optional.empty();
+    }
 
     /**
      * Sleep for the given duration, or until the child has to stop.

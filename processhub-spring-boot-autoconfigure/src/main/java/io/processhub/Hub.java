@@ -230,6 +230,41 @@ public interface Hub {
          */
         <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout);
 
+        /**
+         * Create a proxy that calls a child with the given options.
+         * @param <T> the interface type
+         * @param api an interface that the child implements
+         * @param key the child ID
+         * @param options the options of each call
+         * @return the proxy
+         */
+        default <T> T clientWithOptions(Class<T> api, ChildKey key, CallOptions options) {
+            throw new UnsupportedOperationException("clientWithOptions");
+        }
+
+        /**
+         * Create a proxy that calls an entity.
+         * @param <T> the interface type
+         * @param api an interface that the entity implements
+         * @param id the ID of the entity
+         * @param options the options of each call
+         * @return the proxy
+         */
+        default <T> T entity(Class<T> api, String id, CallOptions options) {
+            throw new UnsupportedOperationException("entity");
+        }
+
+        /**
+         * Delete an entity.
+         * @param api an interface that the entity implements
+         * @param id the ID of the entity
+         * @param options the options of the call
+         * @return a future that completes when the deletion is confirmed
+         */
+        default CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
+            throw new UnsupportedOperationException("deleteEntity");
+        }
+
     }
 
     /**

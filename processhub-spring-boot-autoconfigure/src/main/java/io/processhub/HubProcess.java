@@ -12,7 +12,9 @@ import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 
 /**
- * Declares a {@link ChildProcess} as a child type of the hub.
+ * Declares a child type of the hub. The class either implements {@link ChildProcess}, or
+ * has no {@code run} method and only handles calls. In that case it holds no thread
+ * between calls, and receives its {@link ChildContext} as a constructor parameter.
  * <p>
  * An annotated class becomes a prototype bean that the application's component scan
  * detects. The hub creates one instance for each incarnation of a child, with constructor
@@ -53,5 +55,22 @@ public @interface HubProcess {
      * @return {@code true} to use platform threads instead of virtual threads
      */
     boolean computes() default false;
+
+    /**
+     * Makes this an entity type, and sets how long an entity stays active after its last
+     * call, for example {@code "10m"}. Property placeholders are resolved. An entity is
+     * activated by a call and never started explicitly, and its class must not implement
+     * {@link ChildProcess}.
+     * @return the idle timeout, or an empty string if this is not an entity type
+     * @see ProcessHubOperations#entity(Class, String)
+     */
+    String idleTimeout() default "";
+
+    /**
+     * Whether children of this type and their state are stored in the hub's durable
+     * store. Has no effect unless {@code processhub.durability.store} is set.
+     * @return {@code false} to keep them only in the cluster's memory
+     */
+    boolean durable() default true;
 
 }

@@ -465,6 +465,81 @@ public interface ProcessHubOperations {
     <T> T client(Class<T> api, String id, Duration timeout);
 
     /**
+     * Create a proxy that calls a child through an interface, with the given options.
+     * @param <T> the interface type
+     * @param api an interface that the child implements
+     * @param id the child ID
+     * @param options the timeout, idempotency key and exception handling of the calls
+     * @return the proxy
+     * @throws IllegalArgumentException if {@code api} is not an interface, or has no
+     * method that a child can serve
+     * @see #client(Class, String)
+     */
+    default <T> T client(Class<T> api, String id, CallOptions options) {
+        throw new UnsupportedOperationException("client");
+    }
+
+    /**
+     * Create a proxy that calls an entity. The first call activates the entity on one
+     * member, with the state that it last had. The proxy behaves like a
+     * {@linkplain #client(Class, String) client}, except that it throws the exceptions in
+     * a method's {@code throws} clause as their own type.
+     * @param <T> the interface type
+     * @param api an interface that exactly one {@linkplain HubProcess#idleTimeout()
+     * entity type} implements
+     * @param id the ID of the entity, unique within its type
+     * @return the proxy
+     * @throws IllegalArgumentException if no entity type or more than one implements
+     * {@code api}, or if the ID is blank or too long
+     */
+    default <T> T entity(Class<T> api, String id) {
+        return entity(api, id, CallOptions.defaults());
+    }
+
+    /**
+     * Create a proxy that calls an entity, with the given options.
+     * @param <T> the interface type
+     * @param api an interface that the entity implements
+     * @param id the ID of the entity, unique within its type
+     * @param options the timeout, idempotency key and entity type of the calls
+     * @return the proxy
+     * @throws IllegalArgumentException if the entity type is unknown or ambiguous, or if
+     * the ID is blank or too long
+     * @see #entity(Class, String)
+     */
+    default <T> T entity(Class<T> api, String id, CallOptions options) {
+        throw new UnsupportedOperationException("entity");
+    }
+
+    /**
+     * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
+     * A later call finds a new entity. Deleting an entity that does not exist succeeds.
+     * @param api an interface that exactly one entity type implements
+     * @param id the ID of the entity
+     * @return a future that completes when the deletion is confirmed, or fails with a
+     * {@link ChildCallException}
+     * @throws IllegalArgumentException for the same reasons as
+     * {@link #entity(Class, String)}
+     */
+    default CompletableFuture<Void> deleteEntity(Class<?> api, String id) {
+        return deleteEntity(api, id, CallOptions.defaults());
+    }
+
+    /**
+     * Delete an entity, with the given options.
+     * @param api an interface that the entity implements
+     * @param id the ID of the entity
+     * @param options the timeout and entity type; an idempotency key is ignored
+     * @return a future that completes when the deletion is confirmed
+     * @throws IllegalArgumentException for the same reasons as
+     * {@link #entity(Class, String, CallOptions)}
+     * @see #deleteEntity(Class, String)
+     */
+    default CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
+        throw new UnsupportedOperationException("deleteEntity");
+    }
+
+    /**
      * Return the members of the hub that are visible to this member, including itself.
      * @return the members, oldest first
      */

@@ -199,6 +199,21 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public <T> T client(Class<T> api, String id, CallOptions options) {
+        return this.hub.calls().clientWithOptions(api, ChildKey.of(id), options);
+    }
+
+    @Override
+    public <T> T entity(Class<T> api, String id, CallOptions options) {
+        return this.hub.calls().entity(api, id, options);
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
+        return this.hub.calls().deleteEntity(api, id, options);
+    }
+
+    @Override
     public List<Member> members() {
         return this.hub.members();
     }

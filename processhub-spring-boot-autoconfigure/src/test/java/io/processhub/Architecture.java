@@ -79,8 +79,8 @@ final class Architecture {
         table.put("coordination", with(DECISIONS, "", "protocol", "quorum", "registry"));
         table.put("runtime", List.of("", "protocol", "registry"));
         table.put("json", List.of(""));
-        table.put("type", List.of("", "runtime", "json"));
-        table.put("state", List.of("", "runtime", "json"));
+        table.put("type", List.of("", "protocol", "runtime", "json"));
+        table.put("state", List.of("", "protocol", "runtime", "json"));
         table.put("event", List.of("", "runtime"));
         table.put("child", List.of("", "restart", "protocol", "runtime", "json", "type", "state"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "child"));

@@ -113,6 +113,34 @@ public record DurableTables(String prefix) {
         create(database, Dialect.of(database).arbiterScript(), List.of(arbiterTable()));
     }
 
+    /**
+     * Create the entity table if it is missing. Only hubs with durable entity types need
+     * it.
+     * @param database the database
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws RuntimeException if the database is unreachable or rejects the script
+     */
+    public void createForEntities(DataSource database) {
+        create(database, Dialect.of(database).entityScript(), List.of(entityTable()));
+    }
+
+    /**
+     * Return whether the entity table is missing. Fails as {@link #isMissingFrom} does.
+     * @param database the database
+     * @return {@code true} if the table does not exist
+     */
+    public boolean isEntityTableMissingFrom(DataSource database) {
+        return isMissingFrom(database, List.of(entityTable()));
+    }
+
+    /**
+     * Return the name of the entity table.
+     * @return the table name, including the prefix
+     */
+    public String entityTable() {
+        return this.prefix + "ENTITY";
+    }
+
     private void create(DataSource database, String name, List<String> tables) {
         byte[] script = script(name).getBytes(StandardCharsets.UTF_8);
         try {
@@ -135,7 +163,11 @@ public record DurableTables(String prefix) {
             if (script == null) {
                 throw new IllegalStateException(name + " was not found in the package of " + DurableTables.class);
             }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8).replace(PREFIX, this.prefix);
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8)
+                // The name of an index must not include a schema.
+                .replace("exists " + PREFIX + "ENTITY_ALARM", "exists \0ENTITY_ALARM")
+                .replace(PREFIX, this.prefix)
+                .replace("\0", this.prefix.substring(this.prefix.indexOf('.') + 1));
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);

@@ -9,15 +9,18 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
+import io.processhub.internal.durability.JdbcEntityStore;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.runtime.EntityStore;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.core.JdbcOperations;
 
@@ -66,6 +69,35 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
                     "Grant this user select, insert, update and delete on both tables.", ex);
         }
         return new DurableDatabase(database, tables, limit, TestRows.idForChildren(hubId, database, tables, beans));
+    }
+
+    /**
+     * Return the store for durable entities, after creating or checking its table.
+     * @throws HubStartException if the table is missing or may not be read
+     */
+    EntityStore entityStore(DurabilityProperties properties) {
+        String table = this.tables.entityTable();
+        try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
+            if (shouldCreateSchema(properties, this.source)) {
+                this.tables.createForEntities(this.source);
+            }
+            if (this.tables.isEntityTableMissingFrom(this.source)) {
+                throw new HubStartException(
+                        "The application has durable entities, but the database has no table " + table + ".",
+                        "Set " + PREFIX + ".initialize-schema to always, or create the table with the script"
+                                + " io/processhub/durability/entity-*.sql in the ProcessHub jar.");
+            }
+        }
+        catch (PermissionDeniedDataAccessException ex) {
+            throw new HubStartException(
+                    "The database user may not read the table " + table + ": " + ex.getMessage() + ".",
+                    "Grant this user select, insert, update and delete on the table.", ex);
+        }
+        catch (DataAccessResourceFailureException | IllegalStateException ex) {
+            log.warn("The table {} could not be checked; calls to entities fail until the database is reachable: {}",
+                    table, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
+        }
+        return new JdbcEntityStore(this.source, this.tables, this.hubId, this.timeout);
     }
 
     static boolean shouldCreateSchema(DurabilityProperties properties, DataSource database) {

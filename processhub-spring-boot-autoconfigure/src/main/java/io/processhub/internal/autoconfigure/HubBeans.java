@@ -1,5 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
+import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +39,14 @@ import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.source.ChildSources;
+import io.processhub.internal.state.DurableStateStore;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
+import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
@@ -237,9 +242,22 @@ public final class HubBeans {
     }
 
     StateSettings states() {
-        return this.properties.toKeeping(
-                new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId()),
-                this.application.serializer().getIfAvailable(get(SpringChildTypes.class)::stateSerializer));
+        SpringChildTypes types = get(SpringChildTypes.class);
+        List<String> entityTypes = types.entityTypes(Object.class);
+        if (!entityTypes.isEmpty() && get(HubSettings.class).redundancy().copies(Integer.MAX_VALUE) > 1) {
+            throw new HubStartException(
+                    "Hub '" + this.properties.hubId() + "' replicates its children, but the entity types " + entityTypes
+                            + " cannot have replicas.",
+                    "Set processhub.redundancy.strategy to singularity, or assign the entity types to a separate hub with @HubProcess(hub = ...).");
+        }
+        StateStore store = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
+        if (isDurable()) {
+            EntityStore entities = entityTypes.stream().anyMatch(types::isDurable)
+                    ? get(DurableDatabase.class).entityStore(this.properties.durability()) : null;
+            store = new DurableStateStore(store, get(DurableStates.class), entities, types::isDurable);
+        }
+        return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
+                this.application.clock().getIfUnique(Clock::systemUTC));
     }
 
     LocalHub hub() {
@@ -299,7 +317,8 @@ public final class HubBeans {
      */
     public record Application(ConfigurableApplicationContext context, ObjectProvider<HazelcastInstance> instances,
             ObjectProvider<DataSource> databases, ObjectProvider<Hook<?>> hooks,
-            ObjectProvider<StateSerializer> serializer, ObjectProvider<ChildObserver> observer) {
+            ObjectProvider<StateSerializer> serializer, ObjectProvider<ChildObserver> observer,
+            ObjectProvider<Clock> clock) {
     }
 
 }

@@ -64,6 +64,10 @@ final class CallLane {
 
     private int hops;
 
+    private boolean activating;
+
+    private int bounces;
+
     private long notBefore;
 
     private @Nullable Claim hint;
@@ -147,6 +151,34 @@ final class CallLane {
     synchronized void hold(String reason, long now) {
         this.holdReason = reason;
         this.notBefore = now + RETRY_DELAY;
+    }
+
+    /** Send nothing for a moment, without changing the reason that a timeout reports. */
+    synchronized void pause(long now) {
+        this.notBefore = now + RETRY_DELAY;
+    }
+
+    /** Return whether the caller may request an activation, because none is in flight. */
+    synchronized boolean beginActivation() {
+        boolean first = !this.activating;
+        this.activating = true;
+        return first;
+    }
+
+    synchronized void endActivation(@Nullable Claim claim, @Nullable String problem) {
+        this.activating = false;
+        if (problem != null) {
+            hold("the entity could not be activated: " + problem, System.nanoTime());
+        }
+        else {
+            this.hint = claim;
+            this.notBefore = System.nanoTime();
+        }
+    }
+
+    /** Count a batch that came back without a redirect; true about twice a second. */
+    synchronized boolean isBouncing() {
+        return ++this.bounces % 25 == 0;
     }
 
     synchronized void accepted(long batch) {

@@ -14,6 +14,8 @@ import io.processhub.Claim;
 import io.processhub.internal.child.CallReplies;
 import io.processhub.internal.child.CallResult;
 import io.processhub.internal.child.OutgoingCall;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +112,22 @@ final class CallLanes implements CallReplies {
             case CallRoutes.Route.Held held -> lane.hold(held.reason(), now);
             case CallRoutes.Route.Parked parked ->
                 lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
+            case CallRoutes.Route.Unknown _ when EntityKeys.isEntity(key) -> {
+                lane.pause(now);
+                activate(key, lane);
+            }
             case CallRoutes.Route.Unknown _ -> queryRegistry(key, lane, now);
+        }
+    }
+
+    /** Activate an entity, unless a request of this lane is in flight already. */
+    private void activate(ChildKey key, CallLane lane) {
+        if (lane.beginActivation()) {
+            this.routes.activator().apply(key).whenComplete((claim, failure) -> {
+                // After a failure, the next sweep tries again.
+                lane.endActivation(claim, (failure != null) ? FailureText.withRoot(failure) : null);
+                sendReady(key, lane);
+            });
         }
     }
 
@@ -195,6 +212,10 @@ final class CallLanes implements CallReplies {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
+            if (holder == null && EntityKeys.isEntity(key) && lane.isBouncing()) {
+                // The view may have missed the entity's short-lived tombstone.
+                activate(key, lane);
+            }
             sendReady(key, lane);
         }
     }

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param quorum whether this member has a quorum
  * @param registry reads a record from the registry map, because a caller may learn of a
  * new child before the local view does
+ * @param activator activates an entity, and returns its claim if the view may lack it
  */
 public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
-        Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry) {
+        Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
+        Function<ChildKey, CompletionStage<@Nullable Claim>> activator) {
 
     /** The result of routing a call. */
     sealed interface Route {

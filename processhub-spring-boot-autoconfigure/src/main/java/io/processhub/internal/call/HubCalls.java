@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
@@ -25,6 +26,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.internal.child.CallReplies;
 import io.processhub.internal.child.CallResult;
 import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.child.IdempotencyKey;
 import io.processhub.internal.child.IncomingArguments;
 import io.processhub.internal.child.IncomingCall;
 import io.processhub.internal.child.OutgoingCall;
@@ -245,7 +247,7 @@ public final class HubCalls implements ChildClient.Caller {
         for (MemberId member : this.routes.replicas(key)) {
             @SuppressWarnings("unchecked")
             CompletableFuture<R> answer = (CompletableFuture<R>) call(key, message(reply), new Object[] { message },
-                    timeout, member.equals(this.routes.self()), member,
+                    timeout, member.equals(this.routes.self()), member, null,
                     (call) -> dispatch(this.replicas.add(member, call)));
             answers.put(member, answer);
         }
@@ -268,28 +270,45 @@ public final class HubCalls implements ChildClient.Caller {
     @Override
     public CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method, @Nullable Object[] args,
             Duration timeout) {
+        return call(key, method, args, timeout, null);
+    }
+
+    /**
+     * Make a call, and retry it while its outcome is unknown if it has an idempotency
+     * key.
+     */
+    public CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method, @Nullable Object[] args,
+            Duration timeout, @Nullable String idempotencyKey) {
         this.gate.run();
-        return call(key, method, args, timeout, this.routes.isLocal(key), null, this.lanes::add);
+        return call(key, method, args, timeout, this.routes.isLocal(key), null, idempotencyKey, this.lanes::add);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, boolean near, @Nullable MemberId replica,
-            Consumer<OutgoingCall> way) {
+            @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
         try {
             IncomingArguments copied = (method == MERGE)
                     ? IncomingArguments.ofState(args, method.parameters(), this.incoming.json())
                     : IncomingArguments.of(args, method.parameters(), this.incoming.json(), near);
             ChildObserver.ObservedCall sending = this.observer.send(this.hubId, key, method.id());
-            OutgoingCall call = new OutgoingCall(key, method.id(), copied, method.reply(),
-                    System.nanoTime() + timeout.toNanos(), this.executor,
-                    (sending == null) ? Map.of() : sending.context());
-            call.trackIfMadeByChild((control, context) -> sendControl(key, replica, control, context));
+            Map<String, String> context = (sending == null) ? Map.of() : sending.context();
+            long deadline = System.nanoTime() + timeout.toNanos();
+            Function<Map<String, String>, CompletableFuture<@Nullable Object>> send = (entries) -> {
+                OutgoingCall call = new OutgoingCall(key, method.id(), copied, method.reply(), deadline, this.executor,
+                        entries);
+                call.expect(method.exceptions());
+                call.trackIfMadeByChild((control, probe) -> sendControl(key, replica, control, probe));
+                way.accept(call);
+                scheduleSweep();
+                return call.future();
+            };
+            CompletableFuture<@Nullable Object> result = (idempotencyKey == null) ? send.apply(context)
+                    : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context)))
+                        .start(IdempotencyKey.of(method.id(), idempotencyKey));
             if (sending != null) {
-                call.future().whenComplete((answer, failure) -> sending.ending().end(failure));
+                result.whenComplete((_, failure) -> sending.ending().end(failure));
             }
-            way.accept(call);
-            scheduleSweep();
-            return call.future();
+            return result;
         }
         catch (JacksonException ex) {
             return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,

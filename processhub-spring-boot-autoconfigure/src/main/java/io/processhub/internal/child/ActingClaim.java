@@ -11,6 +11,7 @@ import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.StateClaim;
@@ -77,7 +78,7 @@ final class ActingClaim {
     ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState,
             Consumer<Claim> onClaimApplied) {
         this.spec = start.spec();
-        this.startId = start.startId();
+        this.startId = EntityKeys.isEntity(this.spec.key()) ? EntityKeys.START_ID : start.startId();
         this.start = start.claim();
         this.host = host;
         this.executionState = executionState;
@@ -88,8 +89,8 @@ final class ActingClaim {
     }
 
     private ChildState stateUnder(Claim claim) {
-        return new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()), this.host.checkpoints(),
-                this.executionState, this::superseded);
+        return new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()), this.spec.type(),
+                this.host.checkpoints(), this.executionState, this::superseded);
     }
 
     private void superseded(long by) {
@@ -154,7 +155,7 @@ final class ActingClaim {
                 standDownUnless(claim);
             }
             else {
-                this.state.standBy(built.process());
+                this.state.standBy(built.bean());
             }
         }
     }

@@ -10,7 +10,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.DeclaredExceptions;
 import io.processhub.internal.type.ReactiveReturnAdapter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,7 +32,7 @@ final class Callee {
 
     private final ChildMethods methods;
 
-    private final Consumer<byte[]> merging;
+    private final Operations operations;
 
     private final BooleanSupplier stopped;
 
@@ -36,17 +43,51 @@ final class Callee {
 
     /**
      * Create an instance for the given bean.
-     * @param merging merges a serialized state into the bean's state
      * @param stopped whether an interrupt means that the child has to stop
      * @param onPendingReply called when a method has returned a future
      */
-    Callee(Object bean, ChildMethods methods, Consumer<byte[]> merging, BooleanSupplier stopped,
-            Runnable onPendingReply) {
+    Callee(Object bean, ChildMethods methods, Operations operations, BooleanSupplier stopped, Runnable onPendingReply) {
         this.onPendingReply = onPendingReply;
         this.bean = bean;
         this.methods = methods;
-        this.merging = merging;
+        this.operations = operations;
         this.stopped = stopped;
+    }
+
+    /**
+     * What the hub does with the state of the bean during calls.
+     *
+     * @param merge merges a serialized state into the bean's state
+     * @param delete deletes the entity that the bean represents
+     */
+    record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete) {
+    }
+
+    /** Turns the outcome of one call into its result, without retaining its arguments. */
+    private record Outcome(ChildKey key, String method, ChildMethods.@Nullable Target target, ValueJson json,
+            boolean expectsDeclared, ReplyGate.Ticket ticket) {
+
+        CallResult returned(@Nullable Object value) {
+            return finish(this.json.areShared(value) ? new CallResult.Shared(value)
+                    : CallResult.written(value, (this.target != null) ? this.target.reply() : void.class, this.json));
+        }
+
+        CallResult threw(Throwable thrown) {
+            String declared = (this.target == null) ? null
+                    : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
+            if (declared == null || !this.expectsDeclared) {
+                CallFailures.log(this.key, this.method, thrown);
+            }
+            return finish(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
+                    "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName(), declared)));
+        }
+
+        /** Waits until the changes that the result depends on are safe. */
+        CallResult finish(CallResult result) {
+            this.ticket.record(result, this.json);
+            return this.ticket.release(result);
+        }
+
     }
 
     /** Return whether the bean accepts concurrent calls. */
@@ -60,77 +101,117 @@ final class Callee {
      */
     @Nullable Throwable execute(IncomingCall call) {
         if (call.replies() instanceof LocalTask task) {
-            return task.run(call.key(), this.bean);
+            return run(task, call.key());
         }
         ChildMethods.Target target = this.methods.find(call.method());
-        boolean merges = call.method().equals(ChildMethods.MERGE);
-        if (target == null && !merges) {
+        if (target == null && !call.method().equals(ChildMethods.MERGE) && !call.method().equals(ChildMethods.DELETE)) {
             call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
             return null;
         }
-        try {
-            Object reply = (target != null) ? target.call(this.bean, call.args().values(target.types())) : merge(call);
-            Type declared = (target != null) ? target.reply() : void.class;
-            CompletionStage<?> stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
-            if (stage != null) {
-                awaitReply(call, stage, declared);
-            }
-            else {
-                call.succeed(reply, declared);
-            }
+        ReplyGate.Ticket ticket = this.operations.gate().admit(call);
+        if (ticket == null) {
             return null;
         }
-        catch (JacksonException ex) {
-            call.fail(Reason.NOT_SERIALIZABLE,
-                    "the arguments do not match the method's parameters: " + ex.getOriginalMessage());
-            return ex;
+        Outcome outcome = new Outcome(call.key(), call.method(), target, call.args().json(),
+                call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), ticket);
+        Object reply;
+        CompletionStage<?> stage;
+        try {
+            reply = (target != null) ? target.call(this.bean, call.args().values(target.types())) : operate(call);
+            stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
         }
         catch (Throwable ex) {
-            failed(call, ex);
+            call.reply(failed(outcome, ex));
             return ex;
         }
         finally {
             Thread.interrupted();
         }
-    }
-
-    private @Nullable Object merge(IncomingCall call) {
-        if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
-            this.merging.accept(theirs);
+        if (stage != null) {
+            awaitReply(call, stage, outcome);
+        }
+        else {
+            call.reply(outcome.returned(reply));
         }
         return null;
     }
 
-    private void failed(IncomingCall call, Throwable thrown) {
-        if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
-            call.fail(Reason.CHILD_STOPPED, "the call was interrupted because the child was stopped");
+    private @Nullable Throwable run(LocalTask task, ChildKey key) {
+        ReplyGate.Ticket ticket = this.operations.gate().ticket();
+        Throwable thrown = task.run(key, this.bean);
+        try {
+            ticket.confirm();
+            return thrown;
         }
-        else {
-            call.threw(thrown);
+        catch (ChildStateException ex) {
+            // It has been logged, and the child restarts.
+            return ex;
         }
     }
 
-    private void awaitReply(IncomingCall call, CompletionStage<?> stage, Type declared) {
+    private @Nullable Object operate(IncomingCall call) {
+        if (call.method().equals(ChildMethods.DELETE)) {
+            this.operations.delete().run();
+        }
+        else if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
+            this.operations.merge().accept(theirs);
+        }
+        return null;
+    }
+
+    private CallResult failed(Outcome outcome, Throwable thrown) {
+        if (thrown instanceof JacksonException ex) {
+            return outcome.finish(CallResult.Failed.of(Reason.NOT_SERIALIZABLE,
+                    "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
+        }
+        if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
+            return outcome.finish(CallResult.Failed.of(Reason.CHILD_STOPPED,
+                    "the call was interrupted because the child was stopped"));
+        }
+        return outcome.threw(thrown);
+    }
+
+    private void awaitReply(IncomingCall call, CompletionStage<?> stage, Outcome outcome) {
         // The child may retain its future indefinitely. Capture a token instead of the
         // call, so that the future does not retain the arguments.
         Object token = new Object();
         synchronized (this) {
             this.pendingReplies.put(token, call);
         }
+        long caller = Thread.currentThread().threadId();
         stage.whenComplete((reply, failure) -> {
-            IncomingCall open = removePendingReply(token);
-            if (open == null) {
-                return;
-            }
-            if (failure == null) {
-                open.succeed(reply, declared);
+            if (outcome.ticket().mayWait() && Thread.currentThread().threadId() != caller) {
+                // The future may complete on a thread that must not block.
+                Threads.virtual("processhub-confirm").start(() -> fulfil(token, outcome, reply, failure));
             }
             else {
-                Throwable cause = failure.getCause();
-                open.threw((failure instanceof CompletionException && cause != null) ? cause : failure);
+                fulfil(token, outcome, reply, failure);
             }
         });
+        if (isPromised(token)) {
+            outcome.ticket().flush();
+        }
         this.onPendingReply.run();
+    }
+
+    private void fulfil(Object token, Outcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
+        Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
+                : failure;
+        if (isPromised(token) || outcome.ticket().mayWait()) {
+            CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
+            IncomingCall open = removePendingReply(token);
+            if (open != null) {
+                open.reply(result);
+            }
+        }
+    }
+
+    private synchronized boolean isPromised(Object token) {
+        return this.pendingReplies.containsKey(token);
+    }
+
+    synchronized boolean hasPromises() {
+        return !this.pendingReplies.isEmpty();
     }
 
     private synchronized @Nullable IncomingCall removePendingReply(Object token) {

@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
@@ -29,16 +30,19 @@ import io.processhub.internal.type.ChildTypes;
  * @param shutdownFlag whether the member is shutting down, in which case an exception
  * from a child does not count as a failure
  * @param monitor monitors calls and callbacks
+ * @param timers fires alarms and passivates entities
+ * @param upgraded whether every member supports alarms
  */
 public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Checkpoints checkpoints,
         Consumer<List<IncomingCall>> returnedCalls, ChildObserver observer, BiConsumer<ChildKey, byte[]> stateOffers,
         Consumer<CoordinatorInput> signals, Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy,
-        ShutdownFlag shutdownFlag, ExecutionMonitor monitor) {
+        ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, BooleanSupplier upgraded) {
 
     /** Return a copy that sends lifecycle signals to the given consumer. */
     ChildHost with(Consumer<CoordinatorInput> signals) {
         return new ChildHost(this.hubId, this.types, this.lease, this.checkpoints, this.returnedCalls, this.observer,
-                this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor);
+                this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
+                this.upgraded);
     }
 
 }

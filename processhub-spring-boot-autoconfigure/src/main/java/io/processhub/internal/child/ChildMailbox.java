@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class ChildMailbox {
 
     private final Runnable restart;
 
-    private final Consumer<byte[]> merging;
+    private final Callee.Operations operations;
 
     private final Consumer<List<IncomingCall>> returnedCalls;
 
@@ -71,22 +72,30 @@ public final class ChildMailbox {
      * @param threads creates the threads that execute calls
      * @param active whether the incarnation is active; may block briefly
      * @param restart restarts the incarnation; must not block
-     * @param merging merges a serialized state into the bean's state
      * @param returnedCalls receives calls that are not executed; must not block
      * @param callObserver called when a call starts; returns a callback for its end
      */
-    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
-            Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
+    ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
+            Callee.Operations operations, Consumer<List<IncomingCall>> returnedCalls,
             Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
         this.main = main;
         this.callObserver = callObserver;
-        this.merging = merging;
+        this.operations = operations;
         this.threads = threads;
         this.active = active;
         this.restart = restart;
         this.returnedCalls = returnedCalls;
         this.waiting = new CallQueue(main.monitor());
         main.serve(this);
+    }
+
+    /** Create the mailbox of a bean that has no stored state. */
+    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
+            Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
+            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
+        this(main, threads, active, restart,
+                new Callee.Operations(new ReplyGate(() -> null, InstantSource.system()), merging, () -> {
+                }), returnedCalls, callObserver);
     }
 
     /**
@@ -161,7 +170,7 @@ public final class ChildMailbox {
         else {
             forward(DeadlockProbe.read(control.context()));
         }
-        control.succeed(null, void.class);
+        control.reply(new CallResult.Shared(null));
     }
 
     private synchronized List<IncomingCall> cancel(String id) {
@@ -206,7 +215,7 @@ public final class ChildMailbox {
 
     /** Start executing calls on the given bean. */
     public synchronized void open(Object bean, ChildMethods methods) {
-        this.callee = new Callee(bean, methods, this.merging, this::isClosed, this::monitor);
+        this.callee = new Callee(bean, methods, this.operations, this::isClosed, this::monitor);
         startQueuedCalls();
     }
 
@@ -314,7 +323,38 @@ public final class ChildMailbox {
         return all;
     }
 
-    private synchronized boolean isClosed() {
+    /** Return whether a call is waiting, executing, or has a pending reply. */
+    synchronized boolean isBusy() {
+        return !this.running.isEmpty() || hasOpenCalls();
+    }
+
+    private boolean hasOpenCalls() {
+        return !this.waiting.isEmpty() || this.callee == null || this.callee.hasPromises();
+    }
+
+    /**
+     * Close the mailbox if the current task is its only work and a condition holds.
+     * @return whether it was closed
+     */
+    synchronized boolean closeIfAlone(BooleanSupplier condition) {
+        boolean alone = this.running.size() == 1 && !hasOpenCalls() && condition.getAsBoolean();
+        this.closed |= alone;
+        return alone;
+    }
+
+    /** Close the mailbox, and fail the waiting calls instead of returning them. */
+    void closeAndFail(String reason) {
+        for (IncomingCall call : drain(null)) {
+            if (call.replies() instanceof LocalTask task) {
+                task.drop();
+            }
+            else {
+                call.fail(Reason.CHILD_STOPPED, reason);
+            }
+        }
+    }
+
+    synchronized boolean isClosed() {
         return this.closed;
     }
 

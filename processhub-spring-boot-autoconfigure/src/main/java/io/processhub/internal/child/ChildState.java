@@ -1,19 +1,28 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +30,20 @@ import org.slf4j.Logger;
 
 /**
  * Restores, checkpoints and hands over the state of one incarnation. If the bean does not
- * implement {@link Handover}, the state store is never accessed.
+ * implement {@link Handover} or {@link AlarmListener}, the state store is never accessed.
  */
 public final class ChildState {
 
     private static final Logger log = EscapingLogger.of(ChildState.class);
 
+    /** A database outage fails the writes of many children at once. */
+    private static final LogRateLimiter unconfirmed = new LogRateLimiter();
+
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final StateClaim claim;
+
+    private final StateStore store;
 
     private final Checkpoints checkpoints;
 
@@ -41,6 +55,16 @@ public final class ChildState {
     private @Nullable CompletionStage<StoredState> prefetched;
 
     private volatile @Nullable Binding binding;
+
+    private volatile @Nullable ConfirmedWrites writes;
+
+    /** The exported state of a new entity, which is not worth storing while unchanged. */
+    private volatile byte @Nullable [] initial;
+
+    /**
+     * Whether the bean may have changes that the store lacks, so it is being replaced.
+     */
+    private final AtomicBoolean abandoned = new AtomicBoolean();
 
     private volatile boolean standingBy;
 
@@ -55,16 +79,17 @@ public final class ChildState {
      * Create an instance whose state has not been loaded yet.
      * @param superseded called with the newer epoch if another claim has opened the state
      */
-    public ChildState(StateClaim claim, Checkpoints checkpoints, ExecutionState executionState,
+    public ChildState(StateClaim claim, String type, Checkpoints checkpoints, ExecutionState executionState,
             LongConsumer superseded) {
         this.superseded = superseded;
         this.claim = claim;
+        this.store = checkpoints.store().forType(type);
         this.checkpoints = checkpoints;
         this.executionState = executionState;
     }
 
     /** A stateful bean and the writer of its checkpoints. */
-    private record Binding(StatefulBean bean, CheckpointWriter lane) {
+    private record Binding(StatefulBean bean, ConfirmedWrites writes) {
     }
 
     /**
@@ -72,14 +97,14 @@ public final class ChildState {
      * @return a stage that completes when {@link #begin} no longer has to wait
      */
     synchronized CompletionStage<?> prefetch() {
-        this.prefetched = this.checkpoints.store().open(this.claim);
+        this.prefetched = this.store.open(this.claim);
         return this.prefetched;
     }
 
     private synchronized CompletionStage<StoredState> takeOrLoad() {
         CompletionStage<StoredState> asked = this.prefetched;
         this.prefetched = null;
-        return (asked != null) ? asked : this.checkpoints.store().open(this.claim);
+        return (asked != null) ? asked : this.store.open(this.claim);
     }
 
     /**
@@ -90,16 +115,28 @@ public final class ChildState {
      * claim
      */
     public boolean begin(ChildTypes.Instance built) throws InterruptedException {
-        if (!(built.process() instanceof Handover<?> handover)) {
+        if (!(built.bean() instanceof Handover<?>) && !(built.bean() instanceof AlarmListener)) {
             return false;
         }
         StoredState opened = open();
-        CheckpointWriter lane = this.checkpoints.lane(this.claim);
+        CheckpointWriter lane = this.checkpoints.lane(this.claim, this.store);
         byte[] unwritten = lane.begin(opened.version(), this.executionState::holdsClaim, this::onSuperseded);
+        StateJournal journal = new StateJournal((unwritten != null) ? unwritten : opened.bytes());
+        byte[] newest = journal.state();
+        ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(), journal, lane, this.executionState,
+                this.checkpoints.entities().saveTimeout(), this::abandon);
+        this.writes = confirmed;
+        if (!(built.bean() instanceof Handover<?> handover)) {
+            return false;
+        }
         StatefulBean bean = new StatefulBean(this.claim.key(), handover, built, this.checkpoints.bytes(), limit());
-        this.binding = new Binding(bean, lane);
-        byte[] newest = (unwritten != null) ? unwritten : opened.bytes();
+        this.binding = new Binding(bean, confirmed);
         return newest != null && bean.restore(newest);
+    }
+
+    /** Return the writer of the state, or null if none has been loaded. */
+    @Nullable ConfirmedWrites writes() {
+        return this.writes;
     }
 
     /** Return whether the bean's state is persisted under the given epoch. */
@@ -109,7 +146,7 @@ public final class ChildState {
 
     /** Ignore the bean's checkpoints, because it is not the only active replica. */
     void standBy(Object bean) {
-        this.standingBy = bean instanceof Handover<?>;
+        this.standingBy = bean instanceof Handover<?> || bean instanceof AlarmListener;
     }
 
     /**
@@ -118,20 +155,21 @@ public final class ChildState {
      * wait for the store.
      */
     void standDown() {
-        Binding used = this.binding;
+        ConfirmedWrites used = this.writes;
         if (used != null) {
-            synchronized (used.lane()) {
+            used.change((_) -> {
                 this.standingBy = true;
                 this.binding = null;
-            }
+            });
         }
     }
 
     private StoredState open() throws InterruptedException {
-        StoredState opened = tryToOpen(true);
+        long begin = System.nanoTime();
+        StoredState opened = tryToOpen(true, begin);
         while (opened == null) {
             Thread.sleep(RETRY_DELAY);
-            opened = tryToOpen(false);
+            opened = tryToOpen(false, begin);
         }
         if (opened.epoch() != this.claim.epoch() || opened.startId() != this.claim.startId()) {
             onSuperseded(opened.epoch());
@@ -141,12 +179,18 @@ public final class ChildState {
         return opened;
     }
 
-    private @Nullable StoredState tryToOpen(boolean first) throws InterruptedException {
+    private @Nullable StoredState tryToOpen(boolean first, long begin) throws InterruptedException {
         try {
             return takeOrLoad().toCompletableFuture().get();
         }
         catch (ExecutionException ex) {
-            if (first) {
+            if (EntityKeys.isEntity(this.claim.key())) {
+                // Its callers are waiting, and the next call tries again anyway.
+                if (System.nanoTime() - begin >= this.checkpoints.entities().saveTimeout().toNanos()) {
+                    throw new ChildStateException(this.claim.key(), "could not be loaded", ex.getCause());
+                }
+            }
+            else if (first) {
                 log.warn("Child {} is waiting for its state, which could not be loaded; will retry: {}",
                         this.claim.key(), FailureText.withRoot(ex));
             }
@@ -184,7 +228,7 @@ public final class ChildState {
         // Nothing is written without a valid lease. Queue the checkpoint anyway unless a
         // newer claim owns the state, because the child may restart on this member.
         if (this.executionState.holdsClaim() || !this.refused) {
-            enqueue(used.lane(), bytes);
+            enqueue(used.writes(), bytes);
         }
     }
 
@@ -199,11 +243,140 @@ public final class ChildState {
     }
 
     /** Queue a checkpoint, unless it would overwrite a state that was handed over. */
-    private void enqueue(CheckpointWriter lane, byte[] bytes) {
-        synchronized (lane) {
-            if (!this.sealed && !this.standingBy) {
-                lane.put(bytes);
+    private void enqueue(ConfirmedWrites used, byte[] bytes) {
+        used.write((journal) -> isWritable() ? journal.checkpoint(bytes) : null);
+    }
+
+    private boolean isWritable() {
+        return !this.sealed && !this.standingBy && !this.abandoned.get();
+    }
+
+    /**
+     * Stage a state for a confirmed write.
+     * @throws ChildStateException if it cannot be saved
+     */
+    ConfirmedWrites save(Object state) {
+        Binding used = this.binding;
+        if (used == null) {
+            throw unsupported(Handover.class);
+        }
+        byte[] bytes;
+        try {
+            bytes = write(used.bean(), state);
+        }
+        catch (ChildStateException ex) {
+            // The bean has presumably changed its fields already.
+            abandon(String.valueOf(ex.getMessage()));
+            throw ex;
+        }
+        return stage((journal) -> journal.save(bytes));
+    }
+
+    /**
+     * Stage a change for a confirmed write.
+     * @throws ChildStateException if this incarnation may no longer write
+     */
+    ConfirmedWrites stage(Consumer<StateJournal> change) {
+        ConfirmedWrites used = this.writes;
+        if (used == null) {
+            throw unsupported(AlarmListener.class);
+        }
+        used.change((journal) -> {
+            if (!isWritable()) {
+                throw new ChildStateException(this.claim.key(),
+                        "cannot be changed, because this instance is ending or is no longer the active replica", null);
             }
+            change.accept(journal);
+        });
+        return used;
+    }
+
+    private ChildStateException unsupported(Class<?> contract) {
+        return new ChildStateException(this.claim.key(),
+                "cannot be changed (expected: the only active replica of a child that implements " + contract.getName()
+                        + ")",
+                null);
+    }
+
+    /**
+     * Replace this incarnation with one that starts from the stored state. The new one
+     * gets a greater epoch, so the store rejects a write of this one that is still in
+     * flight.
+     */
+    private void abandon(String problem) {
+        this.executionState.fence();
+        if (this.abandoned.compareAndSet(false, true) && !this.refused) {
+            String suppressed = unconfirmed.next(problem, System.nanoTime());
+            if (suppressed != null) {
+                log.warn("A write of child {} was not confirmed, so the child restarts from its stored state{}: {}",
+                        this.claim.key(), suppressed, problem);
+            }
+            this.superseded.accept(this.claim.epoch());
+        }
+    }
+
+    @Nullable Instant alarm() {
+        ConfirmedWrites used = this.writes;
+        return (used != null && !this.standingBy) ? used.read(StateJournal::alarm) : null;
+    }
+
+    boolean isAlarmDue(Instant now) {
+        ConfirmedWrites used = this.writes;
+        return used != null && isWritable() && used.read((journal) -> journal.isAlarmDue(now));
+    }
+
+    /** Remember the state of an entity that has none stored. */
+    void recordInitial() {
+        Binding used = this.binding;
+        if (used != null && used.writes().read(StateJournal::state) == null) {
+            this.initial = used.bean().exportIfAny();
+        }
+    }
+
+    /** Queue the state of an entity if it differs from the stored one. */
+    void export() {
+        Binding used = this.binding;
+        if (used == null || !isWritable() || !this.executionState.holdsClaim()) {
+            return;
+        }
+        long before = used.writes().read(StateJournal::changes);
+        byte[] bytes = used.bean().exportIfAny();
+        // A concurrent call may have saved a newer state meanwhile.
+        used.writes()
+            .write((journal) -> (isWritable() && journal.changes() == before)
+                    ? journal.export((journal.state() == null && Arrays.equals(bytes, this.initial)) ? null : bytes)
+                    : null);
+    }
+
+    /**
+     * Write the state of an entity that is about to be passivated.
+     * @throws ChildStateException if it is not written in time
+     */
+    void exportAndAwait() {
+        export();
+        ConfirmedWrites used = this.writes;
+        if (used != null && !used.lane().awaitWritten(this.checkpoints.entities().saveTimeout())) {
+            throw new ChildStateException(this.claim.key(), "was not written within processhub.save-timeout", null);
+        }
+    }
+
+    /** Stage the deletion of an entity; nothing can be written after it. */
+    void delete() {
+        if (this.writes != null) {
+            stage((journal) -> {
+                journal.delete();
+                this.sealed = true;
+            });
+        }
+    }
+
+    /**
+     * Remove the entry of a passivated entity if it holds nothing. Failures are harmless.
+     */
+    void removeIfEmpty() {
+        ConfirmedWrites used = this.writes;
+        if (used != null && used.read(StateJournal::isEmpty) && !used.isPending()) {
+            this.store.delete(this.claim.key(), this.claim.epoch()).handle((_, _) -> true).toCompletableFuture().join();
         }
     }
 
@@ -261,7 +434,10 @@ public final class ChildState {
         long begin = System.nanoTime();
         try {
             byte[] bytes = used.bean().export();
-            done = used.lane().putAndAwait(bytes, limit().minusNanos(System.nanoTime() - begin));
+            done = used.writes()
+                .lane()
+                .putAndAwait(used.writes().read((journal) -> journal.checkpoint(bytes)),
+                        limit().minusNanos(System.nanoTime() - begin));
             return new HandoverResult(bytes.length,
                     done ? null : "the state was not written within " + limit().toMillis() + " ms");
         }
@@ -337,17 +513,20 @@ public final class ChildState {
      * next incarnation on this member.
      */
     public void end() {
-        Binding used = this.binding;
-        if (used == null) {
+        ConfirmedWrites used = this.writes;
+        if (used == null || this.standingBy) {
             return;
         }
-        if (!used.lane().flush(limit())) {
+        used.flush();
+        if (!used.lane().flush(limit()) && !used.isPending()) {
             log.warn(
                     "The last checkpoint of child {} was not written; it is lost unless the child restarts on this member.",
                     this.claim.key());
         }
-        synchronized (used.lane()) {
-            this.sealed = true;
+        used.change((_) -> this.sealed = true);
+        if (used.isPending()) {
+            // The next incarnation must not start from an unconfirmed change.
+            abandon("the child ended first");
         }
         // Clear the interrupt so that it does not disturb the remaining cleanup.
         Thread.interrupted();

@@ -70,6 +70,13 @@ public final class ChildThread {
         CURRENT.set(this);
     }
 
+    /** Return whether the current thread executes a call to this thread's child. */
+    boolean isInCall() {
+        ChildThread current = current();
+        return current != null && current.call != null && current.monitor == this.monitor
+                && current.key.equals(this.key);
+    }
+
     ExecutionMonitor monitor() {
         return this.monitor;
     }

@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,10 @@ public final class ExecutionState {
 
     private final LeaseDeadline lease;
 
-    private final Thread thread;
+    private volatile Thread thread;
+
+    /** Starts a new main thread; set only while the incarnation has none. */
+    private @Nullable Supplier<Thread> reattach;
 
     private final Runnable onFenced;
 
@@ -149,7 +153,37 @@ public final class ExecutionState {
     synchronized void stop() {
         markStopping();
         this.pending = null;
-        this.thread.interrupt();
+        if (!attach()) {
+            this.thread.interrupt();
+        }
+    }
+
+    /**
+     * Let the main thread of a child without {@code run} exit. A new one is started when
+     * the child has to pause or end.
+     * @return false if that is the case already
+     */
+    synchronized boolean detach(Supplier<Thread> reattach) {
+        this.reattach = isRunning() ? reattach : null;
+        return isRunning();
+    }
+
+    /** Start a main thread if there is none; return whether one was started. */
+    private boolean attach() {
+        Supplier<Thread> start = this.reattach;
+        if (start != null) {
+            this.reattach = null;
+            this.thread = start.get();
+        }
+        return start != null;
+    }
+
+    /** End a child without {@code run} as if its {@code run} method had returned. */
+    synchronized void complete() {
+        if (isRunning()) {
+            this.phase = Phase.ENDED;
+            attach();
+        }
     }
 
     /**
@@ -168,7 +202,9 @@ public final class ExecutionState {
 
     private void defer(DeferredInterrupt interrupt) {
         this.pending = interrupt;
-        interrupt.begin(this.sleeping || this.thread.getState() == Thread.State.NEW);
+        if (!attach()) {
+            interrupt.begin(this.sleeping || this.thread.getState() == Thread.State.NEW);
+        }
     }
 
     synchronized boolean isPending(DeferredInterrupt interrupt) {

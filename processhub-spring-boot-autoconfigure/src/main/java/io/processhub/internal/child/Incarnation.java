@@ -13,14 +13,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildKey;
+import io.processhub.ChildLifecycle;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildInbox;
@@ -38,6 +42,8 @@ final class Incarnation implements ChildInbox {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
 
+    private static final LogRateLimiter activationFailures = new LogRateLimiter();
+
     /** Events and scheduled methods have no caller that could time out. */
     private static final long NO_TIMEOUT = Duration.ofDays(36_500).toNanos();
 
@@ -53,7 +59,12 @@ final class Incarnation implements ChildInbox {
 
     private final Predicate<ChildKey> claimed;
 
-    private final Thread thread;
+    /**
+     * A child without {@code run} has a live main thread only while it starts or ends.
+     */
+    private volatile Thread thread;
+
+    private final ReplyGate gate;
 
     private final ChildThread main;
 
@@ -92,10 +103,12 @@ final class Incarnation implements ChildInbox {
         this.lifecycleNotifier = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
         this.main = new ChildThread(host.monitor(), key());
         this.thread = threads(host.hubId() + "/" + LogText.inLine(key()) + "#" + number())
-            .newThread(this::runMainThread);
+            .newThread(() -> runMainThread(null));
         this.executionState = new ExecutionState(host.lease(), this.thread, this::fenced);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
-        this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed);
+        this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed, this.main,
+                host.upgraded());
+        this.gate = new ReplyGate(() -> claim().state().writes(), host.checkpoints().entities().clock());
         this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
         this.roles = new RoleNotifier(key(), this.thread.getName(), host.redundancy()::signals);
         this.roles.add(start.claim().role());
@@ -143,9 +156,27 @@ final class Incarnation implements ChildInbox {
 
     private ChildMailbox newMailbox() {
         return new ChildMailbox(this.main, threads(this.thread.getName() + "/call"), this.context::isActive,
-                this::fenced, (theirs) -> this.acting.state().merge(theirs), this::returnCalls,
-                (call) -> this.host.observer()
+                this::fenced,
+                new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete),
+                this::returnCalls, (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
+    }
+
+    /** Return the idle timeout if this is an entity, otherwise null. */
+    private @Nullable Duration idleTimeout() {
+        return EntityKeys.isEntity(key()) ? this.host.types().idleTimeout(this.start.spec().type()) : null;
+    }
+
+    /** The bean still has the deleted state, so it must not serve another call. */
+    private void delete() {
+        this.acting.state().delete();
+        this.mailbox.close();
+        complete();
+    }
+
+    /** End a child without {@code run} for good, which passivates an entity. */
+    void complete() {
+        this.executionState.complete();
     }
 
     private void returnCalls(List<IncomingCall> unstarted) {
@@ -311,15 +342,17 @@ final class Incarnation implements ChildInbox {
      * Run the child on its main thread. The exit is always reported to the coordinator,
      * which otherwise would never restart the child.
      */
-    private void runMainThread() {
+    private void runMainThread(ChildTypes.@Nullable Instance detached) {
         VirtualThreadSchedulerTuner.recordProgress();
         this.main.enter();
-        ExitReason reason = new ExitReason.Failed("ended for an unknown reason");
+        ExitReason reason = new ExitReason.Failed("the child ended for an unknown reason");
         try {
-            reason = work();
+            reason = work(detached);
         }
         finally {
-            ended(reason);
+            if (reason != null) {
+                ended(reason);
+            }
         }
     }
 
@@ -328,6 +361,7 @@ final class Incarnation implements ChildInbox {
         if (subscription != null) {
             subscription.run();
         }
+        this.host.timers().remove(this);
         this.lifecycleNotifier.ended();
         this.host.signals().accept(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
     }
@@ -354,28 +388,74 @@ final class Incarnation implements ChildInbox {
         return exiting;
     }
 
-    private ExitReason work() {
-        ChildTypes.Instance instance = null;
+    /**
+     * Start the child, or continue with one that had no main thread.
+     * @return why it has ended, or null if it serves calls without a main thread
+     */
+    private @Nullable ExitReason work(ChildTypes.@Nullable Instance detached) {
+        ChildTypes.Instance instance = detached;
+        ExitReason reason = new ExitReason.Stopped();
         try {
-            try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its initialization")) {
-                instance = create();
-                prepare(instance);
+            if (instance == null) {
+                try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its initialization")) {
+                    instance = create();
+                    prepare(instance);
+                }
+                openRoles(instance.bean());
             }
-            openRoles(instance.process());
-            return run(instance);
+            reason = instance.hasRun() ? run(instance) : serve(instance, detached != null);
         }
         catch (Throwable ex) {
-            return reason(ex);
+            reason = reason(ex);
         }
         finally {
-            end(instance);
+            if (reason != null) {
+                end(instance, reason);
+            }
         }
+        return reason;
+    }
+
+    /**
+     * Open a child without {@code run} for calls, or handle the request to pause or end.
+     */
+    private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws InterruptedException {
+        ExitReason reason = resumed ? returned(null) : null;
+        while (reason == null) {
+            if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
+                this.mailbox.open(instance.bean(), ChildMethods.of(instance.type()));
+                activate();
+                if (this.executionState.detach(() -> reattach(instance))) {
+                    return null;
+                }
+            }
+            reason = returned(null);
+        }
+        return reason;
+    }
+
+    private Thread reattach(ChildTypes.Instance instance) {
+        // Always virtual: starting it cannot fail for lack of native threads.
+        this.thread = Threads.virtual(this.thread.getName()).newThread(() -> runMainThread(instance));
+        this.thread.start();
+        return this.thread;
     }
 
     private void prepare(ChildTypes.Instance instance) throws Exception {
         instance.begin(this.context);
         instance.attach(this);
         this.acting.begin(instance);
+        if (!instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
+            lifecycle.onActivate();
+        }
+        Duration idleTimeout = idleTimeout();
+        if (idleTimeout != null) {
+            this.acting.state().recordInitial();
+            this.host.timers().addEntity(this, new Passivation(this, this.gate, idleTimeout));
+        }
+        if (instance.bean() instanceof AlarmListener) {
+            this.host.timers().addAlarm(this);
+        }
         this.initialized = instance;
         // Introspect the class before reporting the start, which may stop an instance on
         // another member. The first introspection is slow.
@@ -393,7 +473,7 @@ final class Incarnation implements ChildInbox {
         }
     }
 
-    private void end(ChildTypes.@Nullable Instance instance) {
+    private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
         this.roles.end();
         this.mailbox.end(this.context.spec().shutdown());
         // Without a quorum strategy, a fenced incarnation may hold state that the
@@ -401,7 +481,18 @@ final class Incarnation implements ChildInbox {
         if (this.offersState || this.acting.state().isSuperseded() && !this.host.lease().isRequired()) {
             this.acting.state().offer(this.host.stateOffers());
         }
+        boolean entity = idleTimeout() != null;
+        if (entity && this.initialized != null && !(reason instanceof ExitReason.Completed)) {
+            guarded("exportState", () -> this.acting.state().export());
+        }
         this.acting.end();
+        if (entity && reason instanceof ExitReason.Completed) {
+            guarded("the removal of its empty entry", () -> this.acting.state().removeIfEmpty());
+        }
+        if (instance != null && this.initialized != null && !instance.hasRun()
+                && instance.bean() instanceof ChildLifecycle lifecycle) {
+            guarded("onDeactivate", lifecycle::onDeactivate);
+        }
         if (instance != null) {
             try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its destroy methods")) {
                 PrewarmedBeans.destroy(key(), instance);
@@ -419,7 +510,7 @@ final class Incarnation implements ChildInbox {
             Throwable thrown = null;
             try {
                 if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
-                    this.mailbox.openWhenReady(instance.process(), ChildMethods.of(instance.type()));
+                    this.mailbox.openWhenReady(instance.bean(), ChildMethods.of(instance.type()));
                     activate();
                     instance.process().run(this.context);
                 }
@@ -459,14 +550,37 @@ final class Incarnation implements ChildInbox {
             log.debug("Child {} threw an exception during shutdown; it will restart on another member.", key(), thrown);
             return new ExitReason.Stopped();
         }
+        if (thrown != null && idleTimeout() != null) {
+            return activationFailed(thrown);
+        }
         return (thrown != null) ? failed(thrown) : new ExitReason.Completed();
+    }
+
+    private void guarded(String step, AutoCloseable action) {
+        try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), step)) {
+            action.close();
+        }
+        catch (Exception | Error ex) {
+            log.warn("Child {} failed in {} while it was ending.", key(), step, ex);
+        }
+    }
+
+    /** An entity is not restarted: its next call, or its alarm, activates it again. */
+    private ExitReason activationFailed(Throwable ex) {
+        String suppressed = activationFailures.next(this.start.spec().type(), ex, System.nanoTime());
+        if (suppressed != null) {
+            log.warn("Entity {} could not be activated; its waiting calls fail{}", key(), suppressed, ex);
+        }
+        this.mailbox.closeAndFail(
+                "the call was not executed, because the entity could not be activated: " + FailureText.withRoot(ex));
+        return new ExitReason.Completed();
     }
 
     private ChildTypes.Instance create() throws Exception {
         this.lifecycleNotifier.starting();
         try {
             PrewarmedBeans.PreparedBean bean = this.prewarmedBeans.takeOrBuild(this.start.spec());
-            this.context.built(bean.spec(), bean.instance().args());
+            this.context.built(bean.spec(), bean.instance());
             this.lifecycleNotifier.started(null);
             return bean.instance();
         }

@@ -1,15 +1,21 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +24,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncarnationContext implements ChildContext<@Nullable Object> {
 
+    private static final Instant LATEST_ALARM = Instant.parse("9999-12-31T23:59:59Z");
+
     private final ExecutionState executionState;
 
     private final ActingClaim acting;
 
     private final Runnable onUse;
+
+    private final ChildThread main;
+
+    private final BooleanSupplier upgraded;
+
+    private volatile boolean hasAlarms;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -39,7 +53,10 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
      * @param onUse called each time the child checks whether it is active, saves a
      * checkpoint or sleeps
      */
-    IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, Runnable onUse) {
+    IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, Runnable onUse,
+            ChildThread main, BooleanSupplier upgraded) {
+        this.main = main;
+        this.upgraded = upgraded;
         this.spec = start.spec();
         this.claim = start.claim();
         this.executionState = executionState;
@@ -55,8 +72,9 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
      * Set the customized spec and the decoded arguments. Called on the child's thread
      * before the bean receives this context.
      */
-    void built(ChildSpec customized, @Nullable Object decoded) {
-        this.args = decoded;
+    void built(ChildSpec customized, ChildTypes.Instance instance) {
+        this.args = instance.args();
+        this.hasAlarms = instance.bean() instanceof AlarmListener;
         this.spec = customized;
     }
 
@@ -112,6 +130,58 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
     public void checkpoint(Object state) {
         this.onUse.run();
         this.acting.state().checkpoint(state);
+    }
+
+    @Override
+    public void save(Object state) {
+        this.onUse.run();
+        confirmUnlessInCall(this.acting.state().save(state));
+    }
+
+    @Override
+    public void saveAndWait(Object state) {
+        this.onUse.run();
+        this.acting.state().save(state).confirm();
+    }
+
+    @Override
+    public void setAlarm(Instant time) {
+        if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST_ALARM)) {
+            throw new IllegalArgumentException("alarm: " + time + " (expected: a time from 1970 to 9999)");
+        }
+        if (!this.upgraded.getAsBoolean()) {
+            throw new ChildStateException(key(),
+                    "alarms cannot be set until every member runs a version of ProcessHub that supports them", null);
+        }
+        changeAlarm(time);
+    }
+
+    @Override
+    public void cancelAlarm() {
+        if (alarm().isPresent() || !this.hasAlarms) {
+            changeAlarm(null);
+        }
+    }
+
+    private void changeAlarm(@Nullable Instant time) {
+        if (!this.hasAlarms) {
+            throw new ChildStateException(key(),
+                    "cannot have an alarm (expected: a child that implements " + AlarmListener.class.getName() + ")",
+                    null);
+        }
+        confirmUnlessInCall(this.acting.state().stage((journal) -> journal.setAlarm(time)));
+    }
+
+    @Override
+    public Optional<Instant> alarm() {
+        return Optional.ofNullable(this.acting.state().alarm());
+    }
+
+    /** The changes of a call are confirmed together, by its {@link ReplyGate}. */
+    private void confirmUnlessInCall(ConfirmedWrites writes) {
+        if (!this.main.isInCall()) {
+            writes.confirm();
+        }
     }
 
     @Override

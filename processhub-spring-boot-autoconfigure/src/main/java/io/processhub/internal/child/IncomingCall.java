@@ -1,16 +1,11 @@
 package io.processhub.internal.child;
 
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Map;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
-import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.runtime.FailureText;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A call that is queued or executing on the child's member.
@@ -40,24 +35,12 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
         return Duration.ofNanos(Math.max(1, this.deadline - System.nanoTime()));
     }
 
-    /**
-     * Send the child's reply to the caller.
-     * @param declared the reply type that the child declares
-     */
-    void succeed(@Nullable Object value, Type declared) {
-        ValueJson json = this.args.json();
-        this.replies.completed(this.key, this.number,
-                json.areShared(value) ? new CallResult.Shared(value) : CallResult.written(value, declared, json));
+    void reply(CallResult result) {
+        this.replies.completed(this.key, this.number, result);
     }
 
     void fail(Reason reason, String text) {
-        this.replies.completed(this.key, this.number, CallResult.Failed.of(reason, text));
-    }
-
-    void threw(Throwable thrown) {
-        CallFailures.log(this.key, this.method, thrown);
-        this.replies.completed(this.key, this.number, new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
-                "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName())));
+        reply(CallResult.Failed.of(reason, text));
     }
 
 }

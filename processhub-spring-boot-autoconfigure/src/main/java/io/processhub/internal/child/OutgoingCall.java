@@ -1,6 +1,8 @@
 package io.processhub.internal.child;
 
 import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,6 +16,7 @@ import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ArgsError;
+import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -30,6 +33,8 @@ public final class OutgoingCall {
     private final IncomingArguments args;
 
     private final Type replyType;
+
+    private List<Class<?>> exceptions = List.of();
 
     private volatile long deadline;
 
@@ -77,6 +82,18 @@ public final class OutgoingCall {
     /** Estimate how many bytes this call occupies while it waits. */
     public long size() {
         return this.args.size();
+    }
+
+    /**
+     * Fail with these exceptions as their own type if the child throws them. Must be
+     * called before the call is sent.
+     */
+    public void expect(List<Class<?>> exceptions) {
+        if (!exceptions.isEmpty()) {
+            this.exceptions = exceptions;
+            this.context = new HashMap<>(this.context);
+            this.context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
+        }
     }
 
     public ChildKey key() {
@@ -138,14 +155,21 @@ public final class OutgoingCall {
         Threads.virtual("processhub-answer").start(() -> this.future.completeExceptionally(reason));
     }
 
-    private @Nullable Object value(CallResult outcome) {
+    private @Nullable Object value(CallResult outcome) throws Throwable {
         return switch (outcome) {
             case CallResult.Shared shared when SharedValues.isReadAs(this.replyType, shared.value()) -> shared.value();
             case CallResult.Shared shared -> value(CallResult.written(shared.value(), Object.class, this.args.json()));
             case CallResult.Serialized written -> read(written.json());
-            case CallResult.Failed failed -> throw new ChildCallException(this.key, failed.failure().reason(),
-                    "child '" + this.key + "': " + failed.failure().text(), failed.failure().thrown());
+            case CallResult.Failed failed -> throw exception(failed.failure());
         };
+    }
+
+    private Throwable exception(CallMessage.Failure failure) {
+        Throwable declared = (failure.thrown() != null && failure.exception() != null)
+                ? DeclaredExceptions.read(failure.thrown(), failure.exception(), this.exceptions, this.args.json())
+                : null;
+        return (declared != null) ? declared : new ChildCallException(this.key, failure.reason(),
+                "child '" + this.key + "': " + failure.text(), failure.thrown());
     }
 
     private @Nullable Object read(String json) {

@@ -85,7 +85,7 @@ final class PrewarmedBeans {
             // The first introspection is slow, so do it while the old instance still
             // runs.
             ChildMethods.of(instance.type());
-            if (instance.process() instanceof Handover<?>) {
+            if (instance.bean() instanceof Handover<?>) {
                 this.states.prepare(HandoverType.of(instance.type()).state());
             }
             preparation.bean().complete(new PreparedBean(customized, instance));

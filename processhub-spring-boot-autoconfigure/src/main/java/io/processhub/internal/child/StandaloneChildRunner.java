@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
@@ -23,6 +24,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.HandoverType;
@@ -115,7 +117,8 @@ public final class StandaloneChildRunner {
         ChildHost host = new ChildHost("test", types, lease, checkpoints, StandaloneChildRunner::failStopped,
                 ChildObserver.NONE, (key, theirs) -> {
                 }, this::onSignal, (event) -> {
-                }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT));
+                }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT),
+                new ChildTimers(checkpoints.entities()), () -> true);
         this.claim = new Claim(MEMBER, 1, role, Claim.State.STARTING, 1, null);
         this.incarnation = new Incarnation(new Effect.StartChild(spec.args(types.encode(spec)), this.claim, START),
                 host, new PrewarmedBeans(types, this.bytes, this::onSignal, host.monitor()), (_) -> true);
@@ -205,7 +208,7 @@ public final class StandaloneChildRunner {
 
     /** Return the latest persisted state, or {@code null} if there is none. */
     public @Nullable Object state() {
-        byte[] newest = this.states.bytes();
+        byte[] newest = StateEnvelope.decode(this.states.bytes()).state();
         return (newest != null) ? this.bytes.read(this.key, newest, this.handover.state()) : null;
     }
 
@@ -230,7 +233,7 @@ public final class StandaloneChildRunner {
 
     /** Return a client proxy for an interface that the child implements. */
     public <T> T client(Class<T> api) {
-        return ChildClient.of(api, this.key, null, this::call, this.json);
+        return ChildClient.of(api, this.key, CallOptions.defaults(), this::call, this.json);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,

@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -135,6 +136,12 @@ final class StatefulBean {
      */
     byte[] export() throws InterruptedException {
         return callWithTimeout("exportState", () -> write(this.bean.exportState()));
+    }
+
+    /** Export the state on the current thread; return null if the bean has none. */
+    byte @Nullable [] exportIfAny() {
+        Optional<Object> state = Optional.ofNullable(this.bean.exportState());
+        return state.map(this::write).orElse(null);
     }
 
     /** Merge another state into the bean's state, and return the result. */

@@ -130,6 +130,11 @@ public enum Dialect {
         return "arbiter-" + family() + ".sql";
     }
 
+    /** Return the name of the script that creates the entity table. */
+    public String entityScript() {
+        return "entity-" + family() + ".sql";
+    }
+
     private String family() {
         return ((this == MARIADB) ? MYSQL : this).name().toLowerCase(Locale.ROOT);
     }

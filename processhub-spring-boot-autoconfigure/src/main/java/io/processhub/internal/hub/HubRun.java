@@ -26,6 +26,7 @@ import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildMailbox;
 import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.ChildTimers;
 import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.child.GuardedObserver;
@@ -117,6 +118,11 @@ final class HubRun {
 
     private final HubCalls calls;
 
+    private final Entities entities;
+
+    /** Whether every node supports entities, alarms and idempotency keys. */
+    private volatile boolean upgraded = true;
+
     private final HubLoop loop;
 
     private final Drain drain;
@@ -158,12 +164,14 @@ final class HubRun {
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
+        this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests, types, states);
         IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
                 new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        (key) -> map.apply(List.of(RegistryCommand.read(key))).thenApply(List::getFirst)),
+                        (key) -> map.apply(List.of(RegistryCommand.read(key))).thenApply(List::getFirst),
+                        this.entities::activate),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         // Members compare the times in epochs and tombstones, so they need one time base.
@@ -171,9 +179,11 @@ final class HubRun {
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states);
         ShutdownFlag leaving = new ShutdownFlag();
-        this.threads = new ChildThreads(new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls,
-                guardedObserver, this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                new ExecutionMonitor(execution)), this::isClaimed);
+        this.threads = new ChildThreads(
+                new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
+                        this.calls::merge, this::onChildInput, listener, strategies, leaving,
+                        new ExecutionMonitor(execution), new ChildTimers(states.entities()), this::isUpgraded),
+                this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -248,6 +258,7 @@ final class HubRun {
         }
         this.threads.open();
         this.loop.start();
+        this.entities.open(() -> this.upgraded && this.gate.isOpen() && this.coordinator.quorum().held());
         Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
         if (!Polling.await(() -> this.coordinator.registry().firstSync().isComplete() || !this.gate.isOpen(),
                 FIRST_SYNC_TIMEOUT)) {
@@ -338,6 +349,7 @@ final class HubRun {
         if (this.loadMeter != null) {
             this.loadMeter.close();
         }
+        this.entities.close();
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);
@@ -396,6 +408,10 @@ final class HubRun {
         this.drain.begin();
         this.listener.accept(new ProcessHubEvent.HubStopping(reason));
         post(new CoordinatorInput.Drain(this.gate.isForwarding()));
+    }
+
+    boolean isUpgraded() {
+        return this.upgraded;
     }
 
     RequestGate gate() {
@@ -457,6 +473,7 @@ final class HubRun {
 
         @Override
         public void nodesChanged(String self, List<String> nodes, int protocol) {
+            HubRun.this.upgraded = protocol >= Message.ENTITY_PROTOCOL;
             post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
         }
 

@@ -30,7 +30,6 @@ import io.processhub.internal.child.ChildThread;
 import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.event.HubListener;
-import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
@@ -40,7 +39,6 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import org.jspecify.annotations.Nullable;
@@ -60,9 +58,7 @@ public final class LocalHub implements Hub {
 
     private final LongFunction<HubRun> runs;
 
-    private final Calls calls = new CurrentRunCalls();
-
-    private final ValueJson json;
+    private final Calls calls;
 
     private final SourceRefreshes refreshes;
 
@@ -84,7 +80,7 @@ public final class LocalHub implements Hub {
             Cluster cluster, RegistryMap map, StateSettings states, ChildTypes types, QuorumGuard guard,
             Arbiter arbiter, HubListener listener, ChildObserver observer, ExecutionSettings execution) {
         this.hubId = settings.hubId();
-        this.json = types.json();
+        this.calls = new CallProxies(this, types);
         this.cluster = cluster;
         this.runs = (number) -> new HubRun(number, settings, boot(settings, cluster, weight, labels, application),
                 cluster, map, states, types, guard, arbiter, listener, observer, execution);
@@ -365,30 +361,6 @@ public final class LocalHub implements Hub {
     @Override
     public Quorum quorum() {
         return this.run.coordinator().quorum();
-    }
-
-    /** Delegates each call to the current run, because clients outlive a restart. */
-    private final class CurrentRunCalls implements Calls {
-
-        @Override
-        public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
-                Duration timeout) {
-            return LocalHub.this.run.calls().ask(key, message, reply, timeout);
-        }
-
-        @Override
-        public <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(ChildKey key, Object message,
-                Class<R> reply, Duration timeout) {
-            return LocalHub.this.run.calls().askAll(key, message, reply, timeout);
-        }
-
-        @Override
-        public <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout) {
-            return ChildClient.of(api, key, timeout,
-                    (child, method, args, longest) -> LocalHub.this.run.calls().call(child, method, args, longest),
-                    LocalHub.this.json);
-        }
-
     }
 
     @Override

@@ -36,6 +36,9 @@ final class Requests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** Short, so that a call can outlast a lost activation request. */
+    private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(2);
+
     private static final Logger log = EscapingLogger.of(Requests.class);
 
     private final String hubId;
@@ -141,6 +144,16 @@ final class Requests {
         var call = this.starts.begin();
         this.loop
             .accept(new CoordinatorInput.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped));
+        return call.future();
+    }
+
+    /**
+     * Start entities that are not active. The coordinator rejects them without a quorum.
+     */
+    CompletableFuture<StartResult> activate(List<ChildSpec> entities) {
+        var call = this.starts.begin();
+        this.loop.accept(new CoordinatorInput.Start(call.number(), entities, List.of(), false, ACTIVATION_TIMEOUT,
+                false, false));
         return call.future();
     }
 

@@ -92,8 +92,15 @@ public sealed interface CallMessage extends Message {
      *
      * @param thrown the class name of the exception that the child threw, or {@code null}
      * if it threw none
+     * @param exception a declared exception as JSON, or {@code null} for any other
+     * failure
      */
-    record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown) {
+    record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown, @Nullable String exception) {
+
+        public Failure(ChildCallException.Reason reason, String text, @Nullable String thrown) {
+            this(reason, text, thrown, null);
+        }
+
     }
 
 }

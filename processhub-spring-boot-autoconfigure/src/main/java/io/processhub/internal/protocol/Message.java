@@ -30,7 +30,10 @@ public sealed interface Message
      * members must not use until all other members support it (see
      * {@link MembershipView#protocol()}).
      */
-    int PROTOCOL = 1;
+    int PROTOCOL = 2;
+
+    /** The first protocol version with entities, alarms and idempotency keys. */
+    int ENTITY_PROTOCOL = 2;
 
     /**
      * Introduces the sender as a member that runs the hub.

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -314,12 +315,18 @@ public final class GrantTable {
      */
     public void purge(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()
-            .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
+            .removeIf((entry) -> !entry.getValue().isHeld()
+                    && (entry.getValue().since.isBefore(before) || isPassivated(entry.getKey(), entry.getValue()))
                     && !known.test(entry.getKey()));
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
         this.holders.entrySet()
             .removeIf((holder) -> !needed.contains(holder.getKey()) && holder.getValue().renewedAt.isBefore(before));
+    }
+
+    /** A released entity needs no entry, because its store rejects an outdated epoch. */
+    private static boolean isPassivated(ChildKey key, GrantEntry entry) {
+        return entry.free && entry.before == null && EntityKeys.isEntity(key);
     }
 
 }

@@ -15,6 +15,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -211,8 +212,13 @@ public final class Synchronizer {
         return this.repairs + this.calls.restored();
     }
 
-    private static boolean isExpired(ChildRecord row, Instant before) {
-        return row.isSettled() && row.removedAt() < before.toEpochMilli();
+    private boolean isExpired(ChildRecord row, Instant before) {
+        if (!row.isSettled()) {
+            return false;
+        }
+        Instant limit = EntityKeys.isEntity(row.key()) ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION)
+                : before;
+        return row.removedAt() < limit.toEpochMilli();
     }
 
     private void evictTombstones() {

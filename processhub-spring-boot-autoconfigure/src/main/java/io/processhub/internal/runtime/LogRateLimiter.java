@@ -3,8 +3,8 @@ package io.processhub.internal.runtime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,13 @@ public final class LogRateLimiter {
      * @return a suffix for the log message, which is empty unless earlier failures were
      * suppressed, or {@code null} if this failure should not be logged
      */
-    public synchronized @Nullable String next(Object what, Throwable failure, long now) {
-        int place = Objects.hash(what, Arrays.hashCode(failure.getStackTrace()));
+    public @Nullable String next(Object what, Throwable failure, long now) {
+        return next(List.of(what, Arrays.hashCode(failure.getStackTrace())), now);
+    }
+
+    /** Decide the same for a failure that has no exception. */
+    public synchronized @Nullable String next(Object what, long now) {
+        int place = what.hashCode();
         LastLogged last = this.lastLogged.get(place);
         if (last != null && now - last.at() < PAUSE) {
             this.lastLogged.put(place, new LastLogged(last.at(), last.suppressed() + 1));

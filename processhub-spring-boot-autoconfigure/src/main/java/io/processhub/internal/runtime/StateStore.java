@@ -1,5 +1,7 @@
 package io.processhub.internal.runtime;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
@@ -29,6 +31,27 @@ public interface StateStore {
      * written by this or an earlier attempt
      */
     CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes);
+
+    /**
+     * Write a state as {@link #save} does, but fail unless the backups have acknowledged
+     * it and, for a durable child, the database has committed it.
+     */
+    default CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes) {
+        return save(claim, version, bytes);
+    }
+
+    /** Return the store for the children of a type. */
+    default StateStore forType(String type) {
+        return this;
+    }
+
+    /**
+     * Return some of the entities whose alarm is due. Unlike the other methods, it
+     * blocks.
+     */
+    default List<ChildKey> findDueEntities(Instant now, int limit) {
+        return List.of();
+    }
 
     /** Delete the state of a stopped child, unless a later epoch has opened it. */
     CompletionStage<?> delete(ChildKey key, long epoch);

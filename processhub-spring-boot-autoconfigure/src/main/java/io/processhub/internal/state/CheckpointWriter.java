@@ -2,6 +2,7 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
+import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore;
@@ -27,6 +29,8 @@ public final class CheckpointWriter {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final StateClaim claim;
+
+    private final StateStore store;
 
     private final Checkpoints checkpoints;
 
@@ -57,8 +61,20 @@ public final class CheckpointWriter {
 
     private long leftAt;
 
-    CheckpointWriter(StateClaim claim, Checkpoints checkpoints) {
+    /** The number of the latest state that was put. */
+    private long sequence;
+
+    /** The number of the latest state that must be confirmed. */
+    private long required;
+
+    /** The number of the latest state that the store has confirmed. */
+    private long confirmed;
+
+    private volatile @Nullable Throwable lastFailure;
+
+    CheckpointWriter(StateClaim claim, StateStore store, Checkpoints checkpoints) {
         this.claim = claim;
+        this.store = store;
         this.checkpoints = checkpoints;
         this.permit = new WritePermit(checkpoints.permits());
     }
@@ -87,8 +103,47 @@ public final class CheckpointWriter {
     /** Queue a checkpoint, replacing any that has not been written yet. */
     public synchronized void put(byte[] state) {
         this.newest = state;
+        this.sequence++;
         this.checkpoints.taken();
         startWriterIfNeeded();
+    }
+
+    /** Queue a state whose write, or that of a later state, must be confirmed. */
+    public synchronized void putForConfirmation(byte[] state) {
+        this.required = this.sequence + 1;
+        put(state);
+    }
+
+    public synchronized boolean hasUnconfirmed() {
+        return this.confirmed < this.required;
+    }
+
+    /**
+     * Wait until the states queued for confirmation so far are confirmed. An interrupt
+     * does not end the wait, because that would turn an orderly stop into a failed write.
+     * @return why they are not confirmed, or null if they are
+     */
+    public synchronized @Nullable String awaitConfirmation(Duration timeout) {
+        long awaited = this.required;
+        awaitUninterruptibly(() -> this.confirmed >= awaited || !this.writing, timeout);
+        Throwable failure = this.lastFailure;
+        if (this.confirmed >= awaited) {
+            return null;
+        }
+        if (this.refused) {
+            return "a newer claim owns the state";
+        }
+        if (failure != null) {
+            return FailureText.withRoot(failure);
+        }
+        return this.writing ? "the store did not respond within " + timeout.toMillis() + " ms (processhub.save-timeout)"
+                : "the child has ended or its member lost its lease";
+    }
+
+    /** Wait until every queued state is written; return whether it is. */
+    public synchronized boolean awaitWritten(Duration timeout) {
+        awaitUninterruptibly(() -> !this.writing, timeout);
+        return this.newest == null && !this.refused;
     }
 
     private void startWriterIfNeeded() {
@@ -180,23 +235,41 @@ public final class CheckpointWriter {
     private CompletionStage<?> send() {
         byte[] state;
         long attempt;
+        long confirms;
         synchronized (this) {
             state = Objects.requireNonNull(this.newest);
             attempt = ++this.version;
+            confirms = hasUnconfirmed() ? this.sequence : 0;
         }
-        return this.checkpoints.save(this.claim, attempt, state)
-            .thenAccept((stamp) -> onResponse(stamp, attempt, state));
+        return submit(attempt, state, confirms > 0).handle((stamp, failure) -> {
+            this.lastFailure = failure;
+            if (failure != null) {
+                this.checkpoints.failed(this.claim, failure);
+            }
+            onResponse(stamp, attempt, state, confirms);
+            return attempt;
+        });
     }
 
-    private void onResponse(StateStore.@Nullable Stamp stamp, long attempt, byte[] state) {
-        if (settle(stamp, attempt, state) && stamp != null) {
+    private CompletionStage<StateStore.Stamp> submit(long attempt, byte[] state, boolean confirm) {
+        try {
+            return confirm ? this.store.confirm(this.claim, attempt, state)
+                    : this.store.save(this.claim, attempt, state);
+        }
+        catch (RuntimeException ex) {
+            return CompletableFuture.failedFuture(ex);
+        }
+    }
+
+    private void onResponse(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
+        if (settle(stamp, attempt, state, confirms) && stamp != null) {
             this.checkpoints.refused();
             this.onSuperseded.accept(stamp.epoch());
         }
     }
 
     /** Apply the store's response, and return whether it has rejected the claim. */
-    private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state) {
+    private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
         if (stamp == null) {
             this.uncertain = true;
         }
@@ -204,6 +277,7 @@ public final class CheckpointWriter {
             this.uncertain = false;
             this.written = state;
             this.writtenVersion = attempt;
+            this.confirmed = Math.max(this.confirmed, confirms);
             this.newest = (this.newest == state) ? null : this.newest;
             this.checkpoints.written();
         }
@@ -260,6 +334,7 @@ public final class CheckpointWriter {
             return false;
         }
         this.newest = state;
+        this.sequence++;
         this.checkpoints.taken();
         this.writing = true;
         return true;
@@ -285,22 +360,26 @@ public final class CheckpointWriter {
      * @return whether no unwritten checkpoint remains
      */
     public synchronized boolean flush(Duration longest) {
+        awaitUninterruptibly(() -> !this.writing, longest);
+        this.closed = true;
+        notifyAll();
+        return this.newest == null;
+    }
+
+    private void awaitUninterruptibly(BooleanSupplier condition, Duration longest) {
         long end = System.nanoTime() + longest.toNanos();
         boolean interrupted = false;
-        while (this.writing && System.nanoTime() - end < 0) {
+        while (!condition.getAsBoolean() && System.nanoTime() - end < 0) {
             try {
-                awaitUrgently(() -> !this.writing, Duration.ofNanos(end - System.nanoTime()));
+                awaitUrgently(condition, Duration.ofNanos(end - System.nanoTime()));
             }
             catch (InterruptedException ex) {
                 interrupted = true;
             }
         }
-        this.closed = true;
-        notifyAll();
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return this.newest == null;
     }
 
     private void awaitUrgently(BooleanSupplier condition, Duration longest) throws InterruptedException {

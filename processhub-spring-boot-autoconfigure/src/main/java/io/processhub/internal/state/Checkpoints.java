@@ -2,8 +2,6 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -12,7 +10,6 @@ import io.processhub.ChildKey;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -55,6 +52,10 @@ public final class Checkpoints {
         return this.settings.store();
     }
 
+    public EntitySettings entities() {
+        return this.settings.entities();
+    }
+
     public StateCodec bytes() {
         return this.bytes;
     }
@@ -67,9 +68,9 @@ public final class Checkpoints {
      * Return the writer for a claim, including any checkpoint that an earlier incarnation
      * left unwritten.
      */
-    public CheckpointWriter lane(StateClaim claim) {
+    public CheckpointWriter lane(StateClaim claim, StateStore store) {
         CheckpointWriter earlier = this.retained.remove(claim.key());
-        return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointWriter(claim, this);
+        return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointWriter(claim, store, this);
     }
 
     /**
@@ -90,24 +91,9 @@ public final class Checkpoints {
         return this.permits;
     }
 
-    /**
-     * Send a state to the store. The returned stage completes with {@code null} if the
-     * write fails or times out.
-     */
-    CompletionStage<StateStore.@Nullable Stamp> save(StateClaim claim, long version, byte[] state) {
-        try {
-            return store().save(claim, version, state)
-                .handle((stamp, failure) -> (failure == null) ? stamp : failed(claim, failure));
-        }
-        catch (RuntimeException ex) {
-            return CompletableFuture.completedFuture(failed(claim, ex));
-        }
-    }
-
-    private StateStore.@Nullable Stamp failed(StateClaim claim, Throwable failure) {
+    void failed(StateClaim claim, Throwable failure) {
         this.failed.increment();
-        log.debug("Failed to write a checkpoint of child {}; will retry.", claim.key(), failure);
-        return null;
+        log.debug("Failed to write the state of child {}; will retry.", claim.key(), failure);
     }
 
     void taken() {

@@ -10,8 +10,10 @@ import io.processhub.internal.runtime.StateStore;
  * @param serializer converts state to and from bytes
  * @param maxStateSize the maximum size of one state in bytes, from 1 byte to 1 GB
  * @param handover the settings for handing over state when a child moves
+ * @param entities the settings for entities, alarms and confirmed writes
  */
-public record StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
+public record StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover,
+        EntitySettings entities) {
 
     /** The default for {@code maxStateSize}: 1 MB. */
     public static final int DEFAULT_MAX_STATE_SIZE = 1 << 20;
@@ -22,6 +24,10 @@ public record StateSettings(StateStore store, StateSerializer serializer, int ma
         if (maxStateSize < 1 || maxStateSize > MAX_STATE_SIZE_LIMIT) {
             throw new IllegalArgumentException("max-state-size: " + maxStateSize + "B (expected: 1B to 1GB)");
         }
+    }
+
+    public StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
+        this(store, serializer, maxStateSize, handover, EntitySettings.DEFAULT);
     }
 
 }

@@ -8,7 +8,9 @@ import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.BaseStream;
 import java.util.stream.Collectors;
 
+import io.processhub.CallOptions;
 import io.processhub.CallTimeout;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
@@ -38,7 +41,19 @@ import org.springframework.core.ResolvableType;
  */
 public final class ChildClient implements InvocationHandler {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Entity proxies are created for a single call, so their methods are inspected once.
+     */
+    private static final ClassValue<Map<Method, Target>> TARGETS = new ClassValue<>() {
+        @Override
+        protected Map<Method, Target> computeValue(Class<?> api) {
+            return Arrays.stream(api.getMethods())
+                .filter((method) -> !method.isBridge() && Target.canReply(method))
+                .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method)));
+        }
+    };
 
     private final Class<?> api;
 
@@ -50,14 +65,15 @@ public final class ChildClient implements InvocationHandler {
 
     private final Map<Method, Target> targets;
 
-    private ChildClient(Class<?> api, ChildKey key, @Nullable Duration timeout, Caller calls, ValueJson json) {
+    private final CallOptions options;
+
+    private ChildClient(Class<?> api, ChildKey key, CallOptions options, Caller calls, ValueJson json) {
         this.json = json;
         this.api = api;
         this.key = key;
         this.calls = calls;
-        this.targets = Arrays.stream(api.getMethods())
-            .filter((method) -> !method.isBridge() && Target.canReply(method))
-            .collect(Collectors.toMap(Function.identity(), (method) -> Target.of(api, method, timeout)));
+        this.options = options;
+        this.targets = TARGETS.get(api);
         if (this.targets.isEmpty()) {
             // Unsupported methods are tolerated only if another method can be called.
             Arrays.stream(api.getMethods()).filter((method) -> !method.isDefault()).findFirst().ifPresent((method) -> {
@@ -72,12 +88,12 @@ public final class ChildClient implements InvocationHandler {
      * @throws IllegalArgumentException if {@code api} is not an interface, or a timeout
      * is not a valid duration
      */
-    public static <T> T of(Class<T> api, ChildKey key, @Nullable Duration timeout, Caller calls, ValueJson json) {
+    public static <T> T of(Class<T> api, ChildKey key, CallOptions options, Caller calls, ValueJson json) {
         if (!api.isInterface()) {
             throw new IllegalArgumentException("api: " + api.getName() + " (expected: an interface)");
         }
         return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api },
-                new ChildClient(api, key, timeout, calls, json)));
+                new ChildClient(api, key, options, calls, json)));
     }
 
     /** Sends calls to children. */
@@ -95,20 +111,27 @@ public final class ChildClient implements InvocationHandler {
      * @param id the method ID; see {@link ChildMethods#id}
      * @param parameters the declared parameter types
      * @param reply the type to which the reply is deserialized
+     * @param exceptions the exceptions that the caller receives as their own type
      */
-    public record Signature(String id, Type[] parameters, Type reply) {
+    public record Signature(String id, Type[] parameters, Type reply, List<Class<?>> exceptions) {
+
+        public Signature(String id, Type[] parameters, Type reply) {
+            this(id, parameters, reply, List.of());
+        }
+
     }
 
     /** Describes how an interface method is called on the child. */
-    private record Target(Signature signature, boolean async, Duration timeout) {
+    private record Target(Signature signature, List<Class<?>> exceptions, boolean async, Duration timeout) {
 
-        static Target of(Class<?> api, Method method, @Nullable Duration timeout) {
+        static Target of(Class<?> api, Method method) {
             ResolvableType owner = ResolvableType.forClass(api).as(method.getDeclaringClass());
             return new Target(
                     new Signature(ChildMethods.id(api, method), ChildMethods.parameters(method, owner),
                             ChildMethods.reply(method, owner)),
+                    DeclaredExceptions.of(method),
                     returnsFuture(method) || ReactiveReturnAdapter.isKnown(method.getReturnType()),
-                    (timeout != null) ? timeout : timeout(api, method));
+                    timeout(api, method));
         }
 
         static String unsupportedReturnTypeMessage(Method method) {
@@ -167,7 +190,8 @@ public final class ChildClient implements InvocationHandler {
             return runDefaultLocally(proxy, method, args);
         }
         if (!target.async()) {
-            return method.isDefault() ? callOrRunDefault(proxy, method, args, target) : await(call(target, args));
+            return method.isDefault() ? callOrRunDefault(proxy, method, args, target)
+                    : await(call(target, args), target);
         }
         return ReactiveReturnAdapter.isKnown(method.getReturnType())
                 ? ReactiveReturnAdapter.of(method.getReturnType(), () -> invokeAsync(proxy, method, args, target))
@@ -188,7 +212,15 @@ public final class ChildClient implements InvocationHandler {
     }
 
     private CompletableFuture<@Nullable Object> call(Target target, @Nullable Object[] args) {
-        return this.calls.call(this.key, target.signature(), args, target.timeout());
+        Signature signature = target.signature();
+        if (this.options.declaredExceptions()) {
+            signature = new Signature(signature.id(), signature.parameters(), signature.reply(), target.exceptions());
+        }
+        return this.calls.call(this.key, signature, args, timeout(target));
+    }
+
+    private Duration timeout(Target target) {
+        return Objects.requireNonNullElse(this.options.timeout(), target.timeout());
     }
 
     /**
@@ -202,7 +234,7 @@ public final class ChildClient implements InvocationHandler {
             return runDefaultLocally(proxy, method, args);
         }
         try {
-            return await(call(target, args));
+            return await(call(target, args), target);
         }
         catch (ChildCallException ex) {
             if (isNotSupported(ex)) {
@@ -243,11 +275,11 @@ public final class ChildClient implements InvocationHandler {
     }
 
     @SuppressWarnings("unchecked")
-    private static CompletableFuture<@Nullable Object> runDefaultAsFuture(Object proxy, Method method,
-            @Nullable Object[] args, Target target) {
+    private CompletableFuture<@Nullable Object> runDefaultAsFuture(Object proxy, Method method, @Nullable Object[] args,
+            Target target) {
         try {
             CompletionStage<?> answer = ReactiveReturnAdapter.future(runDefaultLocally(proxy, method, args),
-                    target.timeout());
+                    timeout(target));
             return (answer != null) ? ((CompletionStage<@Nullable Object>) answer).toCompletableFuture()
                     : CompletableFuture.completedFuture(null);
         }
@@ -268,7 +300,7 @@ public final class ChildClient implements InvocationHandler {
      * Wait for the reply. A {@link ChildCallException} is recreated so that its stack
      * trace shows the caller.
      */
-    private static @Nullable Object await(CompletableFuture<@Nullable Object> answer) {
+    private static @Nullable Object await(CompletableFuture<@Nullable Object> answer, Target target) throws Throwable {
         try {
             return answer.get();
         }
@@ -281,6 +313,8 @@ public final class ChildClient implements InvocationHandler {
                 case ChildCallException call ->
                     new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown());
                 case HubNotRunningException closed -> closed;
+                case Throwable declared when target.exceptions().stream().anyMatch((type) -> type.isInstance(declared)) ->
+ declared.fillInStackTrace();
                 case null, default -> new IllegalStateException(ex.getCause());
             };
         }

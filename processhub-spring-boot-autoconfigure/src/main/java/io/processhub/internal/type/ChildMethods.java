@@ -36,6 +36,9 @@ public final class ChildMethods {
      */
     public static final String MERGE = "#merge";
 
+    /** The method ID of the call that deletes an entity. */
+    public static final String DELETE = "#delete";
+
     private static final PerTypeCache<ChildMethods> KNOWN = new PerTypeCache<>(ChildMethods::new);
 
     private final ResolvableType type;

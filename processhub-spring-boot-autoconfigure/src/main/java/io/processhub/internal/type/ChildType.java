@@ -1,18 +1,24 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Constructor;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 
+import io.processhub.AlarmListener;
+import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.MessageReceiver;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.runtime.HubStartException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 
@@ -26,27 +32,31 @@ import org.springframework.core.ResolvableType;
  * @param declared the bean type with its generics, which a bean method may declare
  * @param argsType the type argument {@code A} of {@code ChildProcess<A>}
  * @param beans the bean factory that defines the bean
+ * @param annotation its annotation
+ * @param idleTimeout the idle timeout of an entity type, otherwise null
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
-        ConfigurableListableBeanFactory beans) {
+        ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout) {
 
     /**
      * Validate a bean definition and create its child type.
      * @param type the bean class
      * @throws HubStartException if the bean cannot be a child type
      */
-    static ChildType of(String name, String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
+    static ChildType of(HubProcess annotation, String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
+        String name = annotation.value();
         if (name.isBlank()) {
             throw new HubStartException("The child type of " + type.getName() + " has a blank name.",
                     "Give its @HubProcess annotation a name, such as @HubProcess(\"price-feed\").");
         }
-        if (!ChildProcess.class.isAssignableFrom(type)) {
+        if (!ChildProcess.class.isAssignableFrom(type) && !isCallable(type)) {
             throw new HubStartException(
                     "Child type '" + name + "': " + type.getName()
                             + " is annotated with @HubProcess but does not implement "
                             + ChildProcess.class.getSimpleName() + ".",
                     "Implement " + ChildProcess.class.getName()
-                            + "<A>, where A is a record with its arguments, or Void if it takes none.");
+                            + "<A>, where A is a record with its arguments, or Void if it takes none."
+                            + " If it only handles calls, implement an interface that declares them.");
         }
         if (!beans.isPrototype(beanName)) {
             throw new HubStartException(
@@ -63,7 +73,40 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                     "Annotate one of them with @Autowired.");
         }
         ResolvableType declared = declared(beanName, type, beans);
-        return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans);
+        return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
+                idleTimeout(annotation, type, beans));
+    }
+
+    private static boolean isCallable(Class<?> type) {
+        return MessageReceiver.class.isAssignableFrom(type) || AlarmListener.class.isAssignableFrom(type)
+                || DeclaredTypes.interfaces(type).stream().anyMatch(ChildMethods::isCallable);
+    }
+
+    private static @Nullable Duration idleTimeout(HubProcess annotation, Class<?> type,
+            ConfigurableListableBeanFactory beans) {
+        if (annotation.idleTimeout().isEmpty()) {
+            return null;
+        }
+        String subject = "Entity type '" + annotation.value() + "': " + type.getName();
+        if (ChildProcess.class.isAssignableFrom(type)) {
+            throw new HubStartException(subject + " has an idleTimeout and a run method, so it would never be idle.",
+                    "Remove the idleTimeout, or do not implement ChildProcess.");
+        }
+        if (annotation.value().contains("/")) {
+            throw new HubStartException(subject + " has a slash in its name.", "Choose a name without a slash.");
+        }
+        try {
+            String text = String.valueOf(beans.resolveEmbeddedValue(annotation.idleTimeout())).strip();
+            Duration timeout = DurationStyle.detectAndParse(text);
+            if (text.matches("[-+]?\\d+") || !timeout.isPositive() || timeout.toDays() > 365) {
+                throw new IllegalArgumentException("'" + text + "' has no unit or is out of range");
+            }
+            return timeout;
+        }
+        catch (IllegalArgumentException ex) {
+            throw new HubStartException(subject + " has an invalid idleTimeout: " + ex.getMessage() + ".",
+                    "Specify a positive duration of at most 365 days with a unit, such as 10m.", ex);
+        }
     }
 
     private static boolean isBuiltByConstructor(BeanDefinition definition) {
@@ -93,8 +136,21 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         return (declared.resolve() == type) ? declared : ResolvableType.forClass(type);
     }
 
-    private static ResolvableType argsTypeOf(ResolvableType declared) {
-        return ResolvableType.forType(DeclaredTypes.of(declared.as(ChildProcess.class).getGeneric(0)));
+    /**
+     * A child without {@code run} declares its arguments through its context parameter.
+     */
+    static ResolvableType argsTypeOf(ResolvableType declared) {
+        if (ChildProcess.class.isAssignableFrom(declared.toClass())) {
+            return ResolvableType.forType(DeclaredTypes.of(declared.as(ChildProcess.class).getGeneric(0)));
+        }
+        return Arrays.stream(declared.toClass().getDeclaredConstructors())
+            .flatMap((constructor) -> Arrays.stream(constructor.getGenericParameterTypes()))
+            .map((parameter) -> ResolvableType.forType(parameter, declared))
+            .filter((parameter) -> parameter.toClass() == ChildContext.class
+                    && parameter.getGeneric(0).resolve() != null)
+            .map((context) -> ResolvableType.forType(DeclaredTypes.of(context.getGeneric(0))))
+            .findFirst()
+            .orElse(ResolvableType.forClass(Void.class));
     }
 
     /** Return whether instances might implement {@link Handover}. */
@@ -103,7 +159,11 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     boolean hasState() {
-        return Handover.class.isAssignableFrom(this.type);
+        return Handover.class.isAssignableFrom(this.type) || hasAlarms();
+    }
+
+    boolean hasAlarms() {
+        return AlarmListener.class.isAssignableFrom(this.type);
     }
 
     /** Describe the class and the bean for use in messages. */

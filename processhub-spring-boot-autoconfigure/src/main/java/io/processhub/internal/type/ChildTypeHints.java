@@ -5,7 +5,6 @@ import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
 
-import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
@@ -37,7 +36,8 @@ final class ChildTypeHints implements BeanRegistrationAotProcessor {
     }
 
     private static void add(ResolvableType type, RuntimeHints hints) {
-        List.of(ChildProcess.class, Handover.class, MessageReceiver.class)
+        addJson(hints, DeclaredTypes.of(ChildType.argsTypeOf(type)));
+        List.of(Handover.class, MessageReceiver.class)
             .forEach((contract) -> addJson(hints, DeclaredTypes.of(type.as(contract).getGeneric(0))));
         DeclaredTypes.interfaces(type.toClass())
             .stream()

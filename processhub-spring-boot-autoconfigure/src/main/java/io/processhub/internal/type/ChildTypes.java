@@ -1,7 +1,9 @@
 package io.processhub.internal.type;
 
+import java.time.Duration;
 import java.util.List;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
@@ -71,6 +73,26 @@ public interface ChildTypes {
         return false;
     }
 
+    /** Return the idle timeout of an entity type, or null for any other type. */
+    default @Nullable Duration idleTimeout(String type) {
+        return null;
+    }
+
+    /** Return whether a type is known to implement {@link AlarmListener}. */
+    default boolean hasAlarms(String type) {
+        return false;
+    }
+
+    /** Return false only for a type that has opted out of the durable store. */
+    default boolean isDurable(String type) {
+        return true;
+    }
+
+    /** Return the entity types that implement an interface. */
+    default List<String> entityTypes(Class<?> api) {
+        return List.of();
+    }
+
     /**
      * Create the bean and the arguments for one incarnation of a child. Runs on the
      * child's own thread.
@@ -90,7 +112,16 @@ public interface ChildTypes {
     /** The bean of one incarnation. */
     interface Instance {
 
+        /** Return the bean as a process; only if it {@linkplain #hasRun() is one}. */
         ChildProcess<@Nullable Object> process();
+
+        default Object bean() {
+            return process();
+        }
+
+        default boolean hasRun() {
+            return bean() instanceof ChildProcess;
+        }
 
         @Nullable Object args();
 
@@ -100,7 +131,7 @@ public interface ChildTypes {
 
         /** Return the type of the bean behind any proxy, with all known generics. */
         default ResolvableType type() {
-            return ResolvableType.forClass(ClassUtils.getUserClass(AopUtils.getTargetClass(process())));
+            return ResolvableType.forClass(ClassUtils.getUserClass(AopUtils.getTargetClass(bean())));
         }
 
         /** Prepare the bean's listeners and scheduled methods to run through an inbox. */

@@ -1,7 +1,9 @@
 package io.processhub.internal.type;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
@@ -95,6 +97,31 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     @Override
     public void sleep(Duration duration) throws InterruptedException {
         begun().sleep(duration);
+    }
+
+    @Override
+    public void save(Object state) {
+        begun().save(state);
+    }
+
+    @Override
+    public void saveAndWait(Object state) {
+        begun().saveAndWait(state);
+    }
+
+    @Override
+    public void setAlarm(Instant time) {
+        begun().setAlarm(time);
+    }
+
+    @Override
+    public void cancelAlarm() {
+        begun().cancelAlarm();
+    }
+
+    @Override
+    public Optional<Instant> alarm() {
+        return begun().alarm();
     }
 
 }

@@ -1,9 +1,8 @@
 package io.processhub.internal.type;
 
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,6 +15,7 @@ import io.processhub.Json;
 import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
@@ -66,8 +66,6 @@ public final class SpringChildTypes
 
     private final SortedMap<String, ChildType> types = new TreeMap<>();
 
-    private final Set<String> cpuBoundTypes = new HashSet<>();
-
     /**
      * Find the child types of a hub, including those in parent contexts, without creating
      * their beans.
@@ -91,19 +89,12 @@ public final class SpringChildTypes
                     .withMaxSize(maxMessageSize));
         annotated(beans, (name, annotation, type) -> {
             if (belongsTo(hub, hubs, annotation, type)) {
-                add(ChildType.of(annotation.value(), name, type, beans));
-                if (annotation.computes()) {
-                    this.cpuBoundTypes.add(annotation.value());
-                }
+                add(ChildType.of(annotation, name, type, beans));
             }
         });
         if (beans.getParentBeanFactory() instanceof ConfigurableListableBeanFactory parent && !hasHub(parent)) {
             SpringChildTypes above = new SpringChildTypes(parent, hub, hubs, maxMessageSize);
-            above.types.forEach((name, type) -> {
-                if (this.types.putIfAbsent(name, type) == null && above.cpuBoundTypes.contains(name)) {
-                    this.cpuBoundTypes.add(name);
-                }
-            });
+            above.types.forEach(this.types::putIfAbsent);
         }
     }
 
@@ -232,7 +223,15 @@ public final class SpringChildTypes
 
     @Override
     public Json encode(ChildSpec spec) {
-        return this.args.encode(spec.args(), find(spec.type()).argsType());
+        ChildType type = find(spec.type());
+        if (type.idleTimeout() != null) {
+            throw new InvalidArgsException("'" + type.name()
+                    + "' is an entity type, so its children are not started; call them through hub.entity(...)");
+        }
+        if (EntityKeys.isEntity(spec.key())) {
+            throw new InvalidArgsException("IDs that begin with " + EntityKeys.PREFIX + " are reserved for entities");
+        }
+        return this.args.encode(spec.args(), type.argsType());
     }
 
     /**
@@ -288,14 +287,42 @@ public final class SpringChildTypes
 
     @Override
     public boolean isCpuBound(String type) {
-        return this.cpuBoundTypes.contains(type);
+        ChildType known = this.types.get(type);
+        return known != null && known.annotation().computes();
+    }
+
+    @Override
+    public @Nullable Duration idleTimeout(String type) {
+        ChildType known = this.types.get(type);
+        return (known != null) ? known.idleTimeout() : null;
+    }
+
+    @Override
+    public boolean hasAlarms(String type) {
+        ChildType known = this.types.get(type);
+        return known != null && known.hasAlarms();
+    }
+
+    @Override
+    public boolean isDurable(String type) {
+        ChildType known = this.types.get(type);
+        return known == null || known.annotation().durable();
+    }
+
+    @Override
+    public List<String> entityTypes(Class<?> api) {
+        return this.types.values()
+            .stream()
+            .filter((type) -> type.idleTimeout() != null && api.isAssignableFrom(type.type()))
+            .map(ChildType::name)
+            .toList();
     }
 
     @Override
     public Instance create(ChildSpec spec) {
         ChildType type = find(spec.type());
         Json json = (spec.args() instanceof Json text) ? text : encode(spec);
-        Object args = this.args.decode(json, type.argsType());
+        Object args = (type.idleTimeout() != null) ? null : this.args.decode(json, type.argsType());
         EarlyContext context = new EarlyContext(spec, args);
         Object bean = ScopedValue.where(BUILDING, context).call(() -> type.beans().getBean(type.beanName()));
         return new BeanInstance(type, bean, context);
@@ -332,6 +359,11 @@ public final class SpringChildTypes
         @SuppressWarnings("unchecked")
         public ChildProcess<@Nullable Object> process() {
             return (ChildProcess<@Nullable Object>) this.bean;
+        }
+
+        @Override
+        public Object bean() {
+            return this.bean;
         }
 
         @Override

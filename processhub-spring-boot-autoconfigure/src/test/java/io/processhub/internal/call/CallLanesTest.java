@@ -61,9 +61,8 @@ class CallLanesTest {
     /** The results of successive registry lookups. */
     private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
 
-    private final CallLanes lanes = new CallLanes(
-            new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum, (key) -> this.registry.remove()),
-            this.sent::add, 0, Long.MAX_VALUE);
+    private final CallLanes lanes = new CallLanes(new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum,
+            (key) -> this.registry.remove(), (key) -> new CompletableFuture<>()), this.sent::add, 0, Long.MAX_VALUE);
 
     private CompletableFuture<@Nullable Object> call(String text, Duration timeout) {
         OutgoingCall call = new OutgoingCall(KEY, ChildMethods.RECEIVE,

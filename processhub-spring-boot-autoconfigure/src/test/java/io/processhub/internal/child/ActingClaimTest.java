@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.redundancy.Replication;
@@ -61,7 +62,7 @@ class ActingClaimTest {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {
             }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),
-            new ExecutionMonitor(ExecutionSettings.DEFAULT));
+            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), () -> true);
 
     private final ChildThreads supervisor = new ChildThreads(this.host, (_) -> true);
 

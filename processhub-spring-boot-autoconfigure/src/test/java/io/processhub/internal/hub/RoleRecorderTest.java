@@ -14,6 +14,7 @@ import io.processhub.Role;
 import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.ChildTimers;
 import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.child.LeaseDeadline;
@@ -23,6 +24,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.redundancy.Replication;
@@ -61,7 +63,8 @@ class RoleRecorderTest {
                     }, ChildObserver.NONE, (key, state) -> {
                     }, this.signals::add, (event) -> {
                     }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.ALL), new ShutdownFlag(),
-                    new ExecutionMonitor(ExecutionSettings.DEFAULT)),
+                    new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT),
+                    () -> true),
             (_) -> true);
 
     private RoleRecorder.Replica newReplica() {

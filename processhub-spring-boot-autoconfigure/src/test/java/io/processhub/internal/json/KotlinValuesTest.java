@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
@@ -67,10 +68,10 @@ class KotlinValuesTest {
     @Test
     void suspendFunctionsAreRejected() throws Exception {
         Class<?> api = Class.forName("io.processhub.internal.json.KotlinValues$Suspending");
-        assertThatExceptionOfType(IllegalArgumentException.class)
-            .isThrownBy(() -> ChildClient.of(api, new ChildKey("a"), null, (key, method, args, timeout) -> {
-                throw new AssertionError(method);
-            }, JSON))
+        assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(
+                () -> ChildClient.of(api, new ChildKey("a"), CallOptions.defaults(), (key, method, args, timeout) -> {
+                    throw new AssertionError(method);
+                }, JSON))
             .withMessageContaining("Suspending.mail(kotlin.coroutines.Continuation) (expected: a value");
     }
 

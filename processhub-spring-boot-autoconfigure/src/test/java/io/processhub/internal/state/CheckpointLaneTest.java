@@ -38,7 +38,7 @@ class CheckpointLaneTest {
 
     private CheckpointWriter begin(StateClaim claim) {
         long version = this.store.open(claim).toCompletableFuture().join().version();
-        CheckpointWriter lane = this.checkpoints.lane(claim);
+        CheckpointWriter lane = this.checkpoints.lane(claim, this.store);
         lane.begin(version, this.allowed::get, this::refused);
         return lane;
     }
@@ -93,7 +93,7 @@ class CheckpointLaneTest {
         lane.put(state(1));
         assertThat(lane.flush(SHORT)).isFalse();
         this.checkpoints.retain(lane);
-        CheckpointWriter next = this.checkpoints.lane(CLAIM);
+        CheckpointWriter next = this.checkpoints.lane(CLAIM, this.store);
         assertThat(next.begin(0, () -> true, this::refused)).isEqualTo(state(1));
         next.put(state(2));
         this.store.release();
@@ -109,7 +109,7 @@ class CheckpointLaneTest {
         lane.flush(SHORT);
         this.checkpoints.retain(lane);
         StateClaim later = new StateClaim(CLAIM.key(), 7, 101);
-        assertThat(this.checkpoints.lane(later).begin(0, () -> true, this::refused)).isNull();
+        assertThat(this.checkpoints.lane(later, this.store).begin(0, () -> true, this::refused)).isNull();
     }
 
     @Test
@@ -190,7 +190,7 @@ class CheckpointLaneTest {
         this.store.hold();
         for (int i = 0; i < 500; i++) {
             StateClaim claim = new StateClaim(ChildKey.of("k" + i), 7, 100);
-            CheckpointWriter lane = this.checkpoints.lane(claim);
+            CheckpointWriter lane = this.checkpoints.lane(claim, this.store);
             lane.begin(0, () -> true, this::refused);
             lane.put(state(i));
         }

@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
@@ -42,6 +44,10 @@ import org.springframework.util.unit.DataSize;
  * @param durability Persistence of children across a restart of all members.
  * @param maxStateSize Maximum size of a child's serialized state in a handover or
  * checkpoint.
+ * @param saveTimeout Maximum time to wait for the confirmation of a saved state or alarm,
+ * and for loading an entity.
+ * @param maxActiveEntities Number of active entities on one member above which the least
+ * recently used ones are passivated.
  * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
  * arguments, or a call's reply.
  * @param calls Queuing and execution of calls to children.
@@ -64,7 +70,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue("1s") Duration leaseDuration, @DefaultValue Takeover takeover,
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
-        @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("10MB") DataSize maxMessageSize,
+        @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("5s") Duration saveTimeout,
+        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("10MB") DataSize maxMessageSize,
         @DefaultValue @NestedConfigurationProperty CallProperties calls, @DefaultValue VirtualThreads virtualThreads,
         @DefaultValue("1m") Duration startupTimeout, @DefaultValue("60s") Duration shutdownTimeout,
         @DefaultValue @NestedConfigurationProperty ClusterProperties cluster,
@@ -109,10 +116,11 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * Return the configuration for saving the state of children.
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
-    public StateSettings toKeeping(StateStore store, StateSerializer serializer) {
+    public StateSettings toKeeping(StateStore store, StateSerializer serializer, InstantSource clock) {
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
         return PropertyValidation.under("processhub",
-                () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover));
+                () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
+                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout)));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

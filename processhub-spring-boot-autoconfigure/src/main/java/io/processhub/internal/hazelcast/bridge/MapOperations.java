@@ -36,11 +36,12 @@ public final class MapOperations {
     /**
      * Process many entries with one operation per partition, and wait for the backups.
      * @param commands at most one for each key
+     * @param strict whether to fail if a backup does not acknowledge in time
      * @param processor creates the processor for the commands of one partition
      * @param results receives the result for each key, possibly from several threads
      */
-    public static <C, K, R> CompletionStage<Void> submitAll(IMap<?, ?> map, List<C> commands, Function<C, K> keyOf,
-            Function<List<C>, EntryProcessor<K, ?, R>> processor, BiConsumer<K, R> results) {
+    public static <C, K, R> CompletionStage<Void> submitAll(IMap<?, ?> map, List<C> commands, boolean strict,
+            Function<C, K> keyOf, Function<List<C>, EntryProcessor<K, ?, R>> processor, BiConsumer<K, R> results) {
         NodeEngine node = ((MapProxyImpl<?, ?>) map).getNodeEngine();
         Map<Integer, Map<Data, C>> partitions = new HashMap<>();
         for (C command : commands) {
@@ -50,18 +51,19 @@ public final class MapOperations {
         }
         return CompletableFuture.allOf(partitions.entrySet().stream().map((partition) -> {
             Map<Data, C> batch = partition.getValue();
-            return invoke(node, partition.getKey(),
+            return invoke(node, partition.getKey(), strict,
                     new StateBatch(map.getName(), batch.keySet(), processor.apply(List.copyOf(batch.values()))),
                     results);
         }).toArray(CompletableFuture[]::new));
     }
 
-    private static <K, R> CompletableFuture<Void> invoke(NodeEngine node, int partition, StateBatch batch,
-            BiConsumer<K, R> results) {
+    private static <K, R> CompletableFuture<Void> invoke(NodeEngine node, int partition, boolean strict,
+            StateBatch batch, BiConsumer<K, R> results) {
         return node.getOperationService()
             .createInvocationBuilder(MapService.SERVICE_NAME, batch, partition)
             // Allows calls from response threads, which send the next batch.
             .setAsync()
+            .setFailOnIndeterminateOperationState(strict)
             .<MapEntries>invoke()
             .thenAcceptAsync((entries) -> {
                 for (Map.Entry<Data, Data> entry : entries.entries()) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ final class BucketChange {
 
     /** Record a change. {@code null} means that the record does not exist. */
     void add(@Nullable ChildRecord before, @Nullable ChildRecord after) {
+        ChildRecord either = (after != null) ? after : before;
+        if (either != null && EntityKeys.isEntity(either.key())) {
+            // An entity's record exists only while it is active.
+            return;
+        }
         if (after == null) {
             if (before != null) {
                 this.deleted.add(before);

@@ -1,6 +1,9 @@
 package io.processhub.internal.hazelcast.map;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,9 +16,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.StateCommand;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateQueue;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,9 @@ public final class HazelcastStateStore implements StateStore {
      */
     private final Map<Integer, StateQueue> queues = new ConcurrentHashMap<>();
 
+    /** The same for writes that the backups must acknowledge. */
+    private final Map<Integer, StateQueue> strictQueues = new ConcurrentHashMap<>();
+
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
         this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT);
     }
@@ -62,13 +70,30 @@ public final class HazelcastStateStore implements StateStore {
 
     @Override
     public CompletionStage<StoredState> open(StateClaim claim) {
-        return submit(new StateCommand.Open(claim), Objects::requireNonNull);
+        return submit(new StateCommand.Open(claim), false, Objects::requireNonNull);
     }
 
     @Override
     public CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes) {
+        return save(claim, version, bytes, false);
+    }
+
+    @Override
+    public CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes) {
+        return save(claim, version, bytes, true);
+    }
+
+    @Override
+    public List<ChildKey> findDueEntities(Instant now, int limit) {
+        // A random sample, so that failing alarms cannot starve the others.
+        List<ChildKey> due = new ArrayList<>(this.map.findDueEntities(now));
+        Collections.shuffle(due);
+        return due.subList(0, Math.min(limit, due.size()));
+    }
+
+    private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
         StoredState state = new StoredState(claim.startId(), claim.epoch(), version, bytes);
-        return submit(new StateCommand.Save(claim.key(), state), (after) -> {
+        return submit(new StateCommand.Save(claim.key(), state), strict, (after) -> {
             StoredState there = Objects.requireNonNull(after);
             return new Stamp(there.epoch(), there.version());
         });
@@ -76,13 +101,14 @@ public final class HazelcastStateStore implements StateStore {
 
     @Override
     public CompletionStage<?> delete(ChildKey key, long epoch) {
-        return submit(new StateCommand.Forget(key, epoch), Optional::ofNullable);
+        return submit(new StateCommand.Forget(key, epoch), false, Optional::ofNullable);
     }
 
-    private <T> CompletionStage<T> submit(StateCommand command, Function<@Nullable StoredState, T> reading) {
+    private <T> CompletionStage<T> submit(StateCommand command, boolean strict,
+            Function<@Nullable StoredState, T> reading) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         try {
-            StateQueue queue = queue(command.key());
+            StateQueue queue = queue(command.key(), strict);
             RejectedWriteRetry.of(this.hazelcast)
                 .tryAgain(answer, () -> queue.send(command).thenApply(reading),
                         (state, failure) -> pass(state, failure, answer));
@@ -93,19 +119,32 @@ public final class HazelcastStateStore implements StateStore {
         return answer;
     }
 
-    private StateQueue queue(ChildKey child) {
-        return this.queues.computeIfAbsent(RegistryBucket.of(child),
-                (bucket) -> new StateQueue(BATCH_TIMEOUT, this::apply));
+    private StateQueue queue(ChildKey child, boolean strict) {
+        return (strict ? this.strictQueues : this.queues).computeIfAbsent(RegistryBucket.of(child),
+                (bucket) -> new StateQueue(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
     }
 
     /** Execute a batch, with one timeout for all its commands. */
-    private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands) {
+    private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands, boolean strict) {
         TimedResponse<Map<ChildKey, StoredState>> answer = new TimedResponse<>(this.timeLimit);
         // Hazelcast keeps 8 KB buffers for each thread that serializes, until the thread
         // ends. Use a short-lived thread instead of the child's.
-        Thread.startVirtualThread(
-                () -> this.map.apply(commands).whenComplete((states, failure) -> pass(states, failure, answer)));
+        Thread.startVirtualThread(() -> this.map.apply(commands, strict)
+            .whenComplete((states, failure) -> pass(states, asTimeout(failure), answer)));
         return answer;
+    }
+
+    /**
+     * The queue repeats the commands of a failed batch unless it timed out. A repeated
+     * write changes nothing, so it would succeed without reaching the backup.
+     */
+    private static @Nullable Throwable asTimeout(@Nullable Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof IndeterminateOperationStateException) {
+                return new TimeoutException("the backup member did not acknowledge the write");
+            }
+        }
+        return failure;
     }
 
     private static <T> void pass(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> to) {

@@ -15,6 +15,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,8 @@ final class RegistryScan {
      * however old that is. Only then can the tombstone be purged.
      */
     private void compareWithView(ChildRecord mapped) {
-        boolean served = mapped.isRemoved() && mapped.claims().isEmpty() && mapped.removedAt() < this.expiredBefore;
+        boolean served = mapped.isRemoved() && mapped.claims().isEmpty()
+                && (mapped.removedAt() < this.expiredBefore || EntityKeys.isEntity(mapped.key()));
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
             this.newer.add(mapped);

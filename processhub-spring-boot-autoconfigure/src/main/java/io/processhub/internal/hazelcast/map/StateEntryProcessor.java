@@ -12,9 +12,9 @@ import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.StateCommand;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.runtime.StateCommand;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

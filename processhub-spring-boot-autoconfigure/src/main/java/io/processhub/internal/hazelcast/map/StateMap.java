@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
-import io.processhub.internal.hazelcast.wire.StateCommand;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateQueue;
 import io.processhub.runtime.StoredState;
 
 /**
@@ -33,11 +35,11 @@ final class StateMap {
      * blocks or throws.
      * @return each command's response, by child
      */
-    CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands) {
+    CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands, boolean strict) {
         try {
             Map<ChildKey, StoredState> states = Collections.synchronizedMap(new HashMap<>());
             return MapOperations
-                .<StateCommand, StateKey, StateEntry>submitAll(this.hazelcast.getMap(this.name), commands,
+                .<StateCommand, StateKey, StateEntry>submitAll(this.hazelcast.getMap(this.name), commands, strict,
                         (command) -> new StateKey(command.key()), StateEntryProcessor::new,
                         (key, entry) -> states.put(key.child(), entry.state()))
                 .thenApply((done) -> states);
@@ -46,6 +48,15 @@ final class StateMap {
             // The next batch waits for this stage to complete.
             return CompletableFuture.failedFuture(ex);
         }
+    }
+
+    /** Scan the map for entities whose alarm is due. Blocks. */
+    List<ChildKey> findDueEntities(Instant now) {
+        return this.hazelcast.<StateKey, StateEntry>getMap(this.name)
+            .keySet(new DueAlarmPredicate(now.toEpochMilli()))
+            .stream()
+            .map(StateKey::child)
+            .toList();
     }
 
 }

@@ -13,6 +13,7 @@ import com.hazelcast.map.MapStore;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
@@ -55,7 +56,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
      */
     @Override
     public @Nullable StateEntry load(StateKey key) {
-        if (HazelcastInternals.isPartitionThread()) {
+        if (!isStored(key) || HazelcastInternals.isPartitionThread()) {
             return null;
         }
         try {
@@ -95,7 +96,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     public void storeAll(Map<StateKey, StateEntry> entries) {
         Map<ChildKey, StoredState> kept = new HashMap<>();
         entries.forEach((key, entry) -> {
-            if (entry.state().bytes() != null && !this.flush.hasNewOwner(key)) {
+            if (isStored(key) && entry.state().bytes() != null && !this.flush.hasNewOwner(key)) {
                 kept.put(key.child(), entry.state());
             }
         });
@@ -171,7 +172,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     @Override
     public void deleteAll(Collection<StateKey> keys) {
         List<ChildKey> children = keys.stream()
-            .filter((key) -> !this.flush.hasNewOwner(key))
+            .filter((key) -> isStored(key) && !this.flush.hasNewOwner(key))
             .map(StateKey::child)
             .toList();
         if (this.flush.isShuttingDown()) {
@@ -180,6 +181,11 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         if (!children.isEmpty()) {
             change(children, () -> this.states.forget(children));
         }
+    }
+
+    /** An entity is in the map only if it is not durable. */
+    private static boolean isStored(StateKey key) {
+        return !EntityKeys.isEntity(key.child());
     }
 
 }

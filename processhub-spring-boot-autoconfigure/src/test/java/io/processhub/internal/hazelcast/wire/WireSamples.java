@@ -28,6 +28,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.internal.hazelcast.WireContents;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.runtime.StateCommand;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;

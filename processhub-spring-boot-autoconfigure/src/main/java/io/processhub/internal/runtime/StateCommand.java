@@ -1,7 +1,6 @@
-package io.processhub.internal.hazelcast.wire;
+package io.processhub.internal.runtime;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.StateClaim;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

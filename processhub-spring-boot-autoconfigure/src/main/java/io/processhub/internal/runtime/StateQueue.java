@@ -1,4 +1,4 @@
-package io.processhub.internal.hazelcast.map;
+package io.processhub.internal.runtime;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,7 +14,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.hazelcast.wire.StateCommand;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  * response is lost delays the next one only for a limited time. This class is thread-safe
  * and never blocks.
  */
-final class StateQueue {
+public final class StateQueue {
 
     /** Limits how long one batch occupies its partition. */
     private static final int MAX_BATCH_BYTES = 256 * 1024;
+
+    /** Keeps the parameters of one SQL statement within every database's limit. */
+    private static final int MAX_COMMANDS = 1000;
 
     private final Duration batchTimeout;
 
@@ -44,7 +46,8 @@ final class StateQueue {
      * @param map executes commands, at most one per child, and returns the responses by
      * child
      */
-    StateQueue(Duration batchTimeout, Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
+    public StateQueue(Duration batchTimeout,
+            Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
         this.batchTimeout = batchTimeout;
         this.map = map;
     }
@@ -56,7 +59,7 @@ final class StateQueue {
      * Queue a command. The result is the state after it, or {@code null} if there is
      * none.
      */
-    CompletableFuture<@Nullable StoredState> send(StateCommand command) {
+    public CompletableFuture<@Nullable StoredState> send(StateCommand command) {
         Call call = new Call(command, new CompletableFuture<>());
         synchronized (this.waiting) {
             this.waiting.add(call);
@@ -83,7 +86,8 @@ final class StateQueue {
         int bytes = 0;
         synchronized (this.waiting) {
             Call call = this.waiting.peek();
-            while (call != null && bytes < MAX_BATCH_BYTES && !batch.containsKey(call.command().key())) {
+            while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
+                    && !batch.containsKey(call.command().key())) {
                 batch.put(call.command().key(), this.waiting.remove());
                 bytes += call.command().size();
                 call = this.waiting.peek();

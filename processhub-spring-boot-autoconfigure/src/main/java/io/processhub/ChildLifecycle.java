@@ -1,0 +1,28 @@
+package io.processhub;
+
+/**
+ * Callbacks for a child that has no {@link ChildProcess#run run} method, such as an
+ * entity. They are not invoked on a {@link ChildProcess}.
+ */
+public interface ChildLifecycle {
+
+    /**
+     * Prepare this instance for calls. Invoked after {@link Handover#importState} and
+     * before the first call.
+     * @throws Exception if the child cannot start. For an entity, the waiting calls fail
+     * and the next call tries again. Any other child is subject to its
+     * {@link RestartPolicy}.
+     */
+    default void onActivate() throws Exception {
+    }
+
+    /**
+     * Release the resources of this instance. Invoked after its last call has ended,
+     * whether it is passivated, stopped, restarted or moved, but not if its member
+     * crashes. The state has been written by then and can no longer be changed.
+     * @throws Exception if the cleanup fails; the exception is logged
+     */
+    default void onDeactivate() throws Exception {
+    }
+
+}

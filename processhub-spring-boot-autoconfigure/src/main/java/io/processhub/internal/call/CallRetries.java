@@ -1,0 +1,65 @@
+package io.processhub.internal.call;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import io.processhub.ChildCallException;
+import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.child.IdempotencyKey;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Retries a call with an idempotency key while its outcome is unknown.
+ *
+ * @param deadline the {@link System#nanoTime()} at which the call times out
+ * @param send makes one attempt
+ */
+record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nullable Object>> send) {
+
+    private static final long FIRST_PAUSE = Duration.ofMillis(20).toNanos();
+
+    private static final long MAX_PAUSE = Duration.ofMillis(500).toNanos();
+
+    private static final Executor THREADS = Threads.virtual("processhub-retry")::start;
+
+    CompletableFuture<@Nullable Object> start(IdempotencyKey key) {
+        return attempt(key, FIRST_PAUSE, null);
+    }
+
+    private CompletableFuture<@Nullable Object> attempt(IdempotencyKey key, long pause,
+            @Nullable ChildCallException earlier) {
+        return this.send.apply(key).exceptionallyCompose((thrown) -> {
+            Throwable cause = (thrown instanceof CompletionException && thrown.getCause() != null) ? thrown.getCause()
+                    : thrown;
+            if (!(cause instanceof ChildCallException failure)) {
+                return CompletableFuture.failedFuture(cause);
+            }
+            boolean unknown = failure.reason() == Reason.MEMBER_GONE || failure.reason() == Reason.CHILD_STOPPED;
+            if (unknown && this.deadline - System.nanoTime() > pause) {
+                return CompletableFuture.runAsync(() -> {
+                }, CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, THREADS))
+                    .thenCompose((_) -> attempt(key.retried(), Math.min(2 * pause, MAX_PAUSE), failure));
+            }
+            return CompletableFuture
+                .failedFuture((earlier == null || unknown) ? failure : afterRetry(failure, earlier));
+        });
+    }
+
+    /** A retry that was not executed says nothing about the attempts before it. */
+    private static ChildCallException afterRetry(ChildCallException last, ChildCallException earlier) {
+        return switch (last.reason()) {
+            case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD ->
+                new ChildCallException(last.key(), Reason.TIMED_OUT,
+                        "The outcome of the call is unknown; repeat it with the same idempotency key. Last attempt: "
+                                + last.getMessage() + ". Attempt before: " + earlier.getMessage(),
+                        null);
+            default -> last;
+        };
+    }
+
+}

@@ -1,0 +1,98 @@
+package io.processhub.internal.child;
+
+import java.time.Duration;
+import java.time.Instant;
+
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogRateLimiter;
+import org.slf4j.Logger;
+
+/**
+ * Passivates one active entity. In turn with its calls, the entity's state is written;
+ * then, if no call has arrived in the meantime, the incarnation completes. A call that
+ * arrives later is returned to its caller, which activates the entity again. Thread-safe.
+ */
+final class Passivation {
+
+    private static final Logger log = EscapingLogger.of(Passivation.class);
+
+    private static final LogRateLimiter failures = new LogRateLimiter();
+
+    /** How long a new activation waits for the call that caused it. */
+    private static final long FIRST_CALL = Duration.ofSeconds(1).toNanos();
+
+    private static final long RETRY_DELAY = Duration.ofSeconds(5).toNanos();
+
+    private final Incarnation incarnation;
+
+    private final ReplyGate gate;
+
+    private final Duration idleTimeout;
+
+    private final long activatedAt = System.nanoTime();
+
+    private volatile long notBefore = this.activatedAt;
+
+    private volatile boolean requested;
+
+    Passivation(Incarnation incarnation, ReplyGate gate, Duration idleTimeout) {
+        this.incarnation = incarnation;
+        this.gate = gate;
+        this.idleTimeout = idleTimeout;
+        gate.touch();
+    }
+
+    boolean isRequested() {
+        return this.requested;
+    }
+
+    boolean isIdle(Instant now) {
+        return now.toEpochMilli() - this.gate.lastUsedMillis() >= this.idleTimeout.toMillis();
+    }
+
+    long lastUsedNanos() {
+        return this.gate.lastUsedNanos();
+    }
+
+    /**
+     * Start the passivation, unless the entity is needed. Called by one thread at a time;
+     * never blocks.
+     * @return whether it was started
+     */
+    boolean request(Instant now) {
+        long nanos = System.nanoTime();
+        long uses = this.gate.uses();
+        if (nanos - this.notBefore < 0 || uses == 0 && nanos - this.activatedAt < FIRST_CALL
+                || this.incarnation.mailbox().isBusy() || this.incarnation.claim().state().isAlarmDue(now)) {
+            return false;
+        }
+        this.requested = true;
+        this.incarnation.submit("passivation", (_) -> passivate(uses)).thenRun(() -> {
+            this.requested = this.incarnation.mailbox().isClosed();
+        });
+        return true;
+    }
+
+    private void passivate(long uses) {
+        if (this.gate.uses() != uses) {
+            return;
+        }
+        try {
+            this.incarnation.claim().state().exportAndAwait();
+        }
+        catch (RuntimeException ex) {
+            this.notBefore = System.nanoTime() + RETRY_DELAY;
+            String suppressed = failures.next(Passivation.class, ex, System.nanoTime());
+            if (suppressed != null) {
+                log.warn("Entity {} stays active because its state could not be written{}: {}", this.incarnation.key(),
+                        suppressed, FailureText.withRoot(ex));
+            }
+            return;
+        }
+        if (this.incarnation.mailbox().closeIfAlone(() -> this.gate.uses() == uses)) {
+            this.incarnation.complete();
+        }
+    }
+
+}

@@ -1,0 +1,184 @@
+package io.processhub.internal.child;
+
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildStateException;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.state.StateJournal.Admission;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds each reply of an incarnation until its saved changes are safe, and returns the
+ * first reply when an idempotency key is repeated. A call that only reads is held too,
+ * because it may have seen a change that is not safe yet. Thread-safe.
+ */
+final class ReplyGate {
+
+    private final Supplier<@Nullable ConfirmedWrites> writes;
+
+    private final InstantSource clock;
+
+    private final AtomicLong uses = new AtomicLong();
+
+    private volatile long lastUsedMillis;
+
+    private volatile long lastUsedNanos;
+
+    /**
+     * Create a gate.
+     * @param writes returns null while the incarnation has no stored state
+     */
+    ReplyGate(Supplier<@Nullable ConfirmedWrites> writes, InstantSource clock) {
+        this.writes = writes;
+        this.clock = clock;
+    }
+
+    /** Return how many calls have ended. */
+    long uses() {
+        return this.uses.get();
+    }
+
+    /** Return when the latest call ended, by the application's clock. */
+    long lastUsedMillis() {
+        return this.lastUsedMillis;
+    }
+
+    /** Return the same moment as a value of {@link System#nanoTime()}. */
+    long lastUsedNanos() {
+        return this.lastUsedNanos;
+    }
+
+    /** Restart the idle time. */
+    void touch() {
+        this.lastUsedMillis = this.clock.millis();
+        this.lastUsedNanos = System.nanoTime();
+    }
+
+    /** Return a ticket for a call that has no idempotency key. */
+    Ticket ticket() {
+        return new Ticket(this.writes.get(), null);
+    }
+
+    /** Return the ticket with which to execute a call, or null if this method replied. */
+    @Nullable Ticket admit(IncomingCall call) {
+        IdempotencyKey key = IdempotencyKey.read(call.context());
+        if (key == null) {
+            return ticket();
+        }
+        ConfirmedWrites writes = this.writes.get();
+        if (writes == null) {
+            call.fail(Reason.NOT_SUPPORTED,
+                    "the call was not executed: an idempotency key is stored with the state, so the"
+                            + " child must implement Handover and have exactly one active replica");
+            return null;
+        }
+        switch (writes.read((journal) -> journal.admit(key.hash(), key.sentAt(), key.retry(), this.clock.instant()))) {
+            case Admission.Execute execute -> {
+                return new Ticket(writes, execute);
+            }
+            case Admission.Replay replay -> call.reply(new Ticket(writes, null).release(decode(replay.reply())));
+            case Admission.InProgress _ ->
+                call.fail(Reason.CHILD_STOPPED, "an earlier call with the same idempotency key is still executing");
+            case Admission.Unknown _ -> call.fail(Reason.TIMED_OUT,
+                    "an earlier call with the same idempotency key may have taken effect, but its"
+                            + " reply is not available; the call was not executed again");
+        }
+        return null;
+    }
+
+    private static byte[] encode(CallResult result, ValueJson json) {
+        return switch (result) {
+            case CallResult.Shared shared -> encode(CallResult.written(shared.value(), Object.class, json), json);
+            case CallResult.Serialized written -> ("=" + written.json()).getBytes(StandardCharsets.UTF_8);
+            case CallResult.Failed(CallMessage.Failure failure) ->
+                ("!" + json.write(new @Nullable String[] { failure.reason().name(), failure.text(), failure.thrown(),
+                        failure.exception() }, String[].class))
+                    .getBytes(StandardCharsets.UTF_8);
+        };
+    }
+
+    private static CallResult decode(byte[] reply) {
+        String text = new String(reply, 1, reply.length - 1, StandardCharsets.UTF_8);
+        if (reply[0] == '!' && ValueJson.PLAIN.read(text, String[].class) instanceof String[] parts) {
+            return new CallResult.Failed(
+                    new CallMessage.Failure(Reason.valueOf(parts[0]), parts[1], parts[2], parts[3]));
+        }
+        return new CallResult.Serialized(text);
+    }
+
+    /** The permission to execute one call. It does not retain the call's arguments. */
+    final class Ticket {
+
+        private final @Nullable ConfirmedWrites writes;
+
+        private final Admission.@Nullable Execute keyed;
+
+        private Ticket(@Nullable ConfirmedWrites writes, Admission.@Nullable Execute keyed) {
+            this.writes = writes;
+            this.keyed = keyed;
+        }
+
+        /** Start writing what the call has saved so far, without waiting. */
+        void flush() {
+            if (this.writes != null) {
+                this.writes.flush();
+            }
+        }
+
+        /** Return whether {@link #release} may wait for the store. */
+        boolean mayWait() {
+            return this.writes != null && (this.keyed != null || this.writes.isPending());
+        }
+
+        /** Record a call's result under its idempotency key, if it has one. */
+        void record(CallResult result, ValueJson json) {
+            Admission.Execute call = this.keyed;
+            if (this.writes == null || call == null) {
+                return;
+            }
+            CallMessage.Failure failure = (result instanceof CallResult.Failed failed) ? failed.failure() : null;
+            byte[] reply = (failure != null && failure.reason() == Reason.CHILD_STOPPED) ? null : encode(result, json);
+            // A business exception is a reply. Any other failure may be temporary.
+            boolean repeatable = failure != null && failure.exception() == null;
+            this.writes.write((journal) -> journal.finish(call, reply, repeatable));
+        }
+
+        /**
+         * Wait until the result may be sent; return it, or the failure to send instead.
+         */
+        CallResult release(CallResult result) {
+            touch();
+            ReplyGate.this.uses.incrementAndGet();
+            try {
+                confirm();
+                return result;
+            }
+            catch (ChildStateException ex) {
+                return CallResult.Failed.of(Reason.CHILD_STOPPED,
+                        ex.getMessage() + ". The child restarts from its stored state.");
+            }
+        }
+
+        /**
+         * Wait until the saved changes are safe.
+         * @throws ChildStateException if they are not
+         */
+        void confirm() {
+            if (this.writes != null) {
+                this.writes.confirm();
+            }
+            // A replica may have been promoted during the call.
+            ConfirmedWrites current = ReplyGate.this.writes.get();
+            if (current != null && current != this.writes) {
+                current.confirm();
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,106 @@
+package io.processhub.internal.hub;
+
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
+import io.processhub.ChildKey;
+import io.processhub.Hub;
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.type.ChildClient;
+import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+
+/** Sends each call through the hub's current run, so that proxies survive a restart. */
+record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
+
+    private static final ChildClient.Signature DELETE = new ChildClient.Signature(ChildMethods.DELETE, new Type[0],
+            void.class);
+
+    @Override
+    public <R extends @Nullable Object> CompletableFuture<R> ask(ChildKey key, Object message, Class<R> reply,
+            Duration timeout) {
+        return this.hub.run().calls().ask(key, message, reply, timeout);
+    }
+
+    @Override
+    public <R extends @Nullable Object> Map<MemberId, CompletableFuture<R>> askAll(ChildKey key, Object message,
+            Class<R> reply, Duration timeout) {
+        return this.hub.run().calls().askAll(key, message, reply, timeout);
+    }
+
+    @Override
+    public <T> T client(Class<T> api, ChildKey key, @Nullable Duration timeout) {
+        return clientWithOptions(api, key,
+                (timeout != null) ? CallOptions.defaults().withTimeout(timeout) : CallOptions.defaults());
+    }
+
+    @Override
+    public <T> T clientWithOptions(Class<T> api, ChildKey key, CallOptions options) {
+        return ChildClient.of(api, key, options,
+                (child, method, args, timeout) -> call(child, method, args, timeout, options.idempotencyKey()),
+                this.types.json());
+    }
+
+    @Override
+    public <T> T entity(Class<T> api, String id, CallOptions options) {
+        return clientWithOptions(api, entityKey(api, id, options), options.withDeclaredExceptions());
+    }
+
+    @Override
+    public CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
+        return call(entityKey(api, id, options), DELETE, new Object[0],
+                Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
+            .thenAccept((_) -> {
+            });
+    }
+
+    private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
+            @Nullable Object[] args, Duration timeout, @Nullable String idempotencyKey) {
+        HubRun run = this.hub.run();
+        boolean entity = EntityKeys.isEntity(key);
+        if ((entity || idempotencyKey != null) && !run.isUpgraded()) {
+            return CompletableFuture.failedFuture(new ChildCallException(key, ChildCallException.Reason.NOT_SUPPORTED,
+                    "child '" + key
+                            + "': the call was not sent, because entities and idempotency keys are available only"
+                            + " when every member runs a version of ProcessHub that supports them",
+                    null));
+        }
+        if (entity) {
+            // Like a start, a call from one of the application's runners must not wait
+            // for it.
+            run.takeChildren();
+        }
+        return run.calls().call(key, method, args, timeout, idempotencyKey);
+    }
+
+    private ChildKey entityKey(Class<?> api, String id, CallOptions options) {
+        List<String> local = this.types.entityTypes(api);
+        String type = options.entityType();
+        if (type == null && local.size() != 1) {
+            throw new IllegalArgumentException(local.isEmpty()
+                    ? "No entity type implements " + api.getName() + ". Annotate its class with @HubProcess and an"
+                            + " idleTimeout, or use CallOptions.withEntityType if only other members have the class."
+                    : "The entity types " + local + " all implement " + api.getName()
+                            + ". Select one with CallOptions.withEntityType.");
+        }
+        if (type != null && !local.contains(type) && (this.types.names().contains(type) || !isKnownElsewhere(type))) {
+            throw new IllegalArgumentException("entity type: " + type
+                    + " (expected: a type of this hub that has an idleTimeout and implements " + api.getName() + ")");
+        }
+        return EntityKeys.of((type != null) ? type : local.getFirst(), id);
+    }
+
+    private boolean isKnownElsewhere(String type) {
+        return !type.isBlank() && !type.contains("/")
+                && this.hub.members().stream().anyMatch((member) -> member.application().types().contains(type));
+    }
+
+}

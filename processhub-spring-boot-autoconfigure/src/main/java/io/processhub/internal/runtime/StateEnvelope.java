@@ -1,0 +1,223 @@
+package io.processhub.internal.runtime;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that is stored for a child in one atomic write: its serialized state, its
+ * alarm, and the replies to calls with an idempotency key. Uses no clock, so the
+ * simulation can run it. Not thread-safe.
+ * <p>
+ * A state without an alarm or replies is stored unchanged, as in earlier versions.
+ * Otherwise the bytes are: {@link #MAGIC}, the alarm time, the eviction mark, the state,
+ * and the replies from oldest to newest.
+ */
+public final class StateEnvelope {
+
+    public static final int MAX_RECEIPTS = 1000;
+
+    public static final int MAX_RECEIPT_BYTES = 256 * 1024;
+
+    public static final Duration RETENTION = Duration.ofHours(24);
+
+    /** The last byte is the format version. */
+    private static final byte[] MAGIC = { 0, 'P', 'H', 'S', 'T', 'A', 'T', 1 };
+
+    private static final long NONE = Long.MIN_VALUE;
+
+    private byte @Nullable [] state;
+
+    private long alarm = NONE;
+
+    /** The latest {@link Receipt#sentAt} of any evicted receipt. */
+    private long evictedUpTo = NONE;
+
+    private final SequencedMap<UUID, Receipt> receipts = new LinkedHashMap<>(0);
+
+    private long receiptBytes;
+
+    /**
+     * The record of a call with an idempotency key.
+     *
+     * @param sentAt when the caller first sent the call, by the caller's clock
+     * @param receivedAt when the call began, by the child's clock
+     * @param reply the encoded reply; null until the call has ended
+     */
+    public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply) {
+
+        int size() {
+            return (this.reply != null) ? this.reply.length : 0;
+        }
+
+    }
+
+    /**
+     * Read stored bytes.
+     * @throws UncheckedIOException if they are truncated
+     */
+    public static StateEnvelope decode(byte @Nullable [] stored) {
+        StateEnvelope envelope = new StateEnvelope();
+        if (stored == null || !hasMagic(stored)) {
+            envelope.state = stored;
+            return envelope;
+        }
+        try {
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored));
+            in.skipNBytes(MAGIC.length);
+            envelope.alarm = in.readLong();
+            envelope.evictedUpTo = in.readLong();
+            envelope.state = read(in);
+            for (int count = in.readInt(); count > 0; count--) {
+                UUID key = new UUID(in.readLong(), in.readLong());
+                Receipt receipt = new Receipt(in.readLong(), in.readLong(), read(in));
+                envelope.receipts.put(key, receipt);
+                envelope.receiptBytes += receipt.size();
+            }
+            return envelope;
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Return the alarm time in stored bytes, without decoding the rest. */
+    public static @Nullable Instant alarmOf(byte @Nullable [] stored) {
+        boolean readable = stored != null && hasMagic(stored) && stored.length >= MAGIC.length + Long.BYTES;
+        return readable ? instant(ByteBuffer.wrap(stored).getLong(MAGIC.length)) : null;
+    }
+
+    private static boolean hasMagic(byte[] bytes) {
+        return bytes.length >= MAGIC.length && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
+    }
+
+    private static @Nullable Instant instant(long millis) {
+        return (millis != NONE) ? Instant.ofEpochMilli(millis) : null;
+    }
+
+    private static byte @Nullable [] read(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length > in.available()) {
+            throw new EOFException();
+        }
+        return (length >= 0) ? in.readNBytes(length) : null;
+    }
+
+    /** Return the bytes to store, always in a new array. */
+    public byte[] encode() {
+        if (this.state != null && !hasMagic(this.state) && hasOnlyState()) {
+            return this.state.clone();
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.write(MAGIC);
+            out.writeLong(this.alarm);
+            out.writeLong(this.evictedUpTo);
+            write(out, this.state);
+            out.writeInt(this.receipts.size());
+            for (Map.Entry<UUID, Receipt> entry : this.receipts.entrySet()) {
+                out.writeLong(entry.getKey().getMostSignificantBits());
+                out.writeLong(entry.getKey().getLeastSignificantBits());
+                out.writeLong(entry.getValue().sentAt());
+                out.writeLong(entry.getValue().receivedAt());
+                write(out, entry.getValue().reply());
+            }
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
+        out.writeInt((bytes != null) ? bytes.length : -1);
+        if (bytes != null) {
+            out.write(bytes);
+        }
+    }
+
+    private boolean hasOnlyState() {
+        return this.alarm == NONE && this.receipts.isEmpty() && this.evictedUpTo == NONE;
+    }
+
+    /** Return whether there is neither a state nor an alarm. */
+    public boolean isEmpty() {
+        return this.state == null && this.alarm == NONE;
+    }
+
+    public void clear() {
+        this.state = null;
+        this.alarm = NONE;
+        this.evictedUpTo = NONE;
+        this.receipts.clear();
+        this.receiptBytes = 0;
+    }
+
+    public byte @Nullable [] state() {
+        return this.state;
+    }
+
+    public void setState(byte[] state) {
+        this.state = state;
+    }
+
+    public @Nullable Instant alarm() {
+        return instant(this.alarm);
+    }
+
+    /** Replace the alarm. The time is rounded up, so that the alarm is never early. */
+    public void setAlarm(@Nullable Instant time) {
+        this.alarm = (time != null) ? time.plusNanos(999_999).toEpochMilli() : NONE;
+    }
+
+    public @Nullable Receipt receipt(UUID key) {
+        return this.receipts.get(key);
+    }
+
+    /**
+     * Return whether the receipt of a call that was first sent at this time may have been
+     * evicted. A retry carries the time of its first attempt, so clock skew between
+     * callers cannot produce a false negative.
+     */
+    public boolean mayHaveEvicted(long sentAt) {
+        return sentAt <= this.evictedUpTo;
+    }
+
+    /** Add or replace a receipt, and evict the oldest ones that exceed the limits. */
+    public void putReceipt(UUID key, Receipt receipt) {
+        removeReceipt(key);
+        this.receipts.put(key, receipt);
+        this.receiptBytes += receipt.size();
+        while (this.receipts.size() > 1) {
+            Map.Entry<UUID, Receipt> oldest = this.receipts.firstEntry();
+            if (this.receipts.size() <= MAX_RECEIPTS && this.receiptBytes <= MAX_RECEIPT_BYTES
+                    && receipt.receivedAt() - oldest.getValue().receivedAt() <= RETENTION.toMillis()) {
+                return;
+            }
+            this.evictedUpTo = Math.max(this.evictedUpTo, oldest.getValue().sentAt());
+            removeReceipt(oldest.getKey());
+        }
+    }
+
+    public void removeReceipt(UUID key) {
+        Receipt removed = this.receipts.remove(key);
+        if (removed != null) {
+            this.receiptBytes -= removed.size();
+        }
+    }
+
+}

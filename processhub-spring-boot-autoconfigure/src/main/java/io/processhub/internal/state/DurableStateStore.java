@@ -1,0 +1,164 @@
+package io.processhub.internal.state;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.runtime.StateQueue;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.runtime.DurableStates;
+import io.processhub.runtime.EntityStore;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state store of a hub with durable storage. An entity's state goes directly to the
+ * {@link EntityStore}, which fences it, so that it occupies no memory in the cluster. Any
+ * other child's state stays in the cluster's map, and a confirmed write is also committed
+ * to {@link DurableStates}. In both cases, concurrent writes share a transaction.
+ */
+public final class DurableStateStore implements StateStore {
+
+    /** How long a slow transaction holds up the next one. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+    private static final Executor THREADS = Threads.virtual("processhub-store")::start;
+
+    private final StateStore memory;
+
+    private final @Nullable EntityStore entities;
+
+    private final Predicate<String> durable;
+
+    private final StateQueue entityQueue;
+
+    private final StateQueue commitQueue;
+
+    private volatile @Nullable ChildKey lastDue;
+
+    /**
+     * Create a store.
+     * @param memory the cluster's map
+     * @param entities null if the hub has no durable entity types
+     * @param durable whether a child type is durable
+     */
+    public DurableStateStore(StateStore memory, DurableStates states, @Nullable EntityStore entities,
+            Predicate<String> durable) {
+        this.memory = memory;
+        this.entities = entities;
+        this.durable = durable;
+        this.entityQueue = new StateQueue(MAX_WAIT,
+                (batch) -> CompletableFuture.supplyAsync(() -> update(batch), THREADS));
+        this.commitQueue = new StateQueue(MAX_WAIT,
+                (batch) -> CompletableFuture.supplyAsync(() -> commit(states, batch), THREADS));
+    }
+
+    @Override
+    public StateStore forType(String type) {
+        return this.durable.test(type) ? this : this.memory;
+    }
+
+    @Override
+    public CompletionStage<StoredState> open(StateClaim claim) {
+        return EntityKeys.isEntity(claim.key())
+                ? this.entityQueue.send(new StateCommand.Open(claim)).thenApply(Objects::requireNonNull)
+                : this.memory.open(claim);
+    }
+
+    @Override
+    public CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes) {
+        if (!EntityKeys.isEntity(claim.key())) {
+            return this.memory.save(claim, version, bytes);
+        }
+        // Only a later activation can have deleted the entry.
+        return this.entityQueue.send(command(claim, version, bytes))
+            .thenApply((after) -> (after != null) ? new Stamp(after.epoch(), after.version())
+                    : new Stamp(claim.epoch() + 1, 0));
+    }
+
+    @Override
+    public CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes) {
+        if (EntityKeys.isEntity(claim.key())) {
+            return save(claim, version, bytes);
+        }
+        // The map comes first: it fences the write, and a successor reads from it.
+        return this.memory.confirm(claim, version, bytes)
+            .thenCompose((stamp) -> stamp.equals(new Stamp(claim.epoch(), version))
+                    ? this.commitQueue.send(command(claim, version, bytes)).thenApply((_) -> stamp)
+                    : CompletableFuture.completedFuture(stamp));
+    }
+
+    private static StateCommand command(StateClaim claim, long version, byte[] bytes) {
+        return new StateCommand.Save(claim.key(), new StoredState(claim.startId(), claim.epoch(), version, bytes));
+    }
+
+    @Override
+    public CompletionStage<?> delete(ChildKey key, long epoch) {
+        return EntityKeys.isEntity(key) ? this.entityQueue.send(new StateCommand.Forget(key, epoch))
+                : this.memory.delete(key, epoch);
+    }
+
+    /** Continues after the previous page, so that failing alarms cannot starve others. */
+    @Override
+    public List<ChildKey> findDueEntities(Instant now, int limit) {
+        List<ChildKey> page = entities().findDue(now, this.lastDue, limit);
+        this.lastDue = (page.size() >= limit) ? page.getLast() : null;
+        return page;
+    }
+
+    private EntityStore entities() {
+        return Objects.requireNonNull(this.entities, "This hub has no store for durable entities");
+    }
+
+    private static Map<ChildKey, StoredState> commit(DurableStates states, List<StateCommand> batch) {
+        Map<ChildKey, StoredState> written = new HashMap<>();
+        batch.forEach((command) -> written.put(command.key(), ((StateCommand.Save) command).state()));
+        states.save(written);
+        return written;
+    }
+
+    private Map<ChildKey, StoredState> update(List<StateCommand> batch) {
+        Map<ChildKey, StateCommand> commands = new HashMap<>();
+        batch.forEach((command) -> commands.put(command.key(), command));
+        Map<ChildKey, StoredState> results = new HashMap<>();
+        entities().update(commands.keySet(), (key, entry) -> {
+            StoredState before = (entry == null) ? null
+                    : new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(), entry.content());
+            StoredState after = applyToEntity(Objects.requireNonNull(commands.get(key)), before);
+            synchronized (results) {
+                results.compute(key, (_, _) -> after);
+            }
+            return (after == before) ? entry : (after == null) ? null : new EntityStore.Entry(after.epoch(),
+                    after.version(), after.bytes(), StateEnvelope.alarmOf(after.bytes()));
+        });
+        return results;
+    }
+
+    /**
+     * Apply a command to an entity's entry. Only an activation creates an entry, so a
+     * stale instance cannot bring a deleted entity back. Only an empty entry is removed,
+     * so a delayed removal cannot destroy a state.
+     */
+    public static @Nullable StoredState applyToEntity(StateCommand command, @Nullable StoredState current) {
+        boolean ignored = switch (command) {
+            case StateCommand.Open _ -> false;
+            case StateCommand.Save _ -> current == null;
+            case StateCommand.Forget _ -> current != null && !StateEnvelope.decode(current.bytes()).isEmpty();
+        };
+        return ignored ? current : command.apply(current);
+    }
+
+}

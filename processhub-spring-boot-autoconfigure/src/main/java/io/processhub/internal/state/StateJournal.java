@@ -1,0 +1,209 @@
+package io.processhub.internal.state;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one incarnation writes to its store. A save, a changed alarm and a
+ * deletion are <em>staged</em>: they must be confirmed before any reply leaves the child.
+ * Staging lets one atomic write hold a call's state change, its alarm and the reply for
+ * its idempotency key.
+ * <p>
+ * This class performs no I/O and reads no clock, so the simulation runs it unchanged. It
+ * is not thread-safe.
+ */
+public final class StateJournal {
+
+    private final StateEnvelope envelope;
+
+    /** The idempotency keys of the calls that are executing. */
+    private final Set<UUID> running = new HashSet<>(0);
+
+    /** Counts the changes of the state and the alarm. */
+    private long changes;
+
+    /** The value of {@link #changes} after the latest staged change. */
+    private long lastStaged;
+
+    /** The value of {@link #changes} after the latest change of the alarm. */
+    private long lastAlarmChange;
+
+    private boolean staged;
+
+    /** Whether there are receipts that have not been handed out for writing. */
+    private boolean unwrittenReceipts;
+
+    public StateJournal(byte @Nullable [] stored) {
+        this.envelope = StateEnvelope.decode(stored);
+    }
+
+    /** What to do with a call that has an idempotency key. */
+    public sealed interface Admission {
+
+        /** Execute it, then pass this value to {@link StateJournal#finish}. */
+        record Execute(UUID key, long changesBefore) implements Admission {
+        }
+
+        /** Return the first reply, after confirming what is staged. */
+        record Replay(byte[] reply) implements Admission {
+        }
+
+        /** An earlier attempt is still executing, so the caller has to retry. */
+        record InProgress() implements Admission {
+        }
+
+        /** An earlier attempt may have taken effect, but its reply is not available. */
+        record Unknown() implements Admission {
+        }
+
+    }
+
+    public byte @Nullable [] state() {
+        return this.envelope.state();
+    }
+
+    public @Nullable Instant alarm() {
+        return this.envelope.alarm();
+    }
+
+    public boolean isEmpty() {
+        return this.envelope.isEmpty();
+    }
+
+    /** Return a number that increases whenever the state or the alarm changes. */
+    public long changes() {
+        return this.changes;
+    }
+
+    /** Replace the state without requiring a confirmation; return the bytes to write. */
+    public byte[] checkpoint(byte[] state) {
+        this.envelope.setState(state);
+        this.changes++;
+        return encode();
+    }
+
+    /**
+     * Record the state that an entity exports before it is passivated or moved.
+     * @param state the exported state, or null if it has none worth storing
+     * @return the bytes to write, or null if the store has everything
+     */
+    public byte @Nullable [] export(byte @Nullable [] state) {
+        if (state != null && !Arrays.equals(state, state())) {
+            return checkpoint(state);
+        }
+        return (this.unwrittenReceipts && !isEmpty()) ? encode() : null;
+    }
+
+    public void save(byte[] state) {
+        this.envelope.setState(state);
+        stage();
+    }
+
+    /** Replace the alarm, or cancel it if the time is null. */
+    public void setAlarm(@Nullable Instant time) {
+        this.envelope.setAlarm(time);
+        stage();
+        this.lastAlarmChange = this.changes;
+    }
+
+    public boolean isAlarmDue(Instant now) {
+        Instant alarm = alarm();
+        return alarm != null && !alarm.isAfter(now);
+    }
+
+    /**
+     * Clear the alarm after its callback has returned, unless the callback replaced it.
+     * @param changesBefore the value of {@link #changes()} before the callback
+     */
+    public void alarmHandled(long changesBefore) {
+        if (!isAlarmReplacedSince(changesBefore)) {
+            setAlarm(null);
+        }
+    }
+
+    private boolean isAlarmReplacedSince(long changesBefore) {
+        return this.lastAlarmChange > changesBefore;
+    }
+
+    public void delete() {
+        this.envelope.clear();
+        stage();
+    }
+
+    private void stage() {
+        this.staged = true;
+        this.lastStaged = ++this.changes;
+    }
+
+    public boolean hasStaged() {
+        return this.staged;
+    }
+
+    /** Return the bytes that must be confirmed, or null if nothing is staged. */
+    public byte @Nullable [] takeStaged() {
+        if (!this.staged) {
+            return null;
+        }
+        this.staged = false;
+        return encode();
+    }
+
+    private byte[] encode() {
+        this.unwrittenReceipts = false;
+        return this.envelope.encode();
+    }
+
+    /**
+     * Decide what to do with a call that has an idempotency key.
+     * @param sentAt when the caller first sent it, by the caller's clock
+     * @param retry whether the hub has sent it before
+     */
+    public Admission admit(UUID key, long sentAt, boolean retry, Instant now) {
+        if (this.running.contains(key)) {
+            return new Admission.InProgress();
+        }
+        Receipt receipt = this.envelope.receipt(key);
+        if (receipt != null && receipt.reply() != null) {
+            // The previous holder may have died before its write was confirmed.
+            this.staged = true;
+            return new Admission.Replay(receipt.reply());
+        }
+        if (receipt != null || retry && this.envelope.mayHaveEvicted(sentAt)) {
+            return new Admission.Unknown();
+        }
+        // A write during the call may contain its effect, so it must contain its key.
+        this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null));
+        this.running.add(key);
+        return new Admission.Execute(key, this.changes);
+    }
+
+    /**
+     * Record the reply to a call. If the call has staged a change, the reply is staged
+     * too.
+     * @param reply the encoded reply, or null if the call was cut short
+     * @param repeatable whether a retry may execute the call again if it changed nothing
+     * @return bytes to write without confirmation, or null
+     */
+    public byte @Nullable [] finish(Admission.Execute call, byte @Nullable [] reply, boolean repeatable) {
+        this.running.remove(call.key());
+        Receipt begun = this.envelope.receipt(call.key());
+        boolean changed = this.changes > call.changesBefore();
+        if (begun == null || repeatable && !changed) {
+            this.envelope.removeReceipt(call.key());
+            return null;
+        }
+        this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply));
+        this.unwrittenReceipts = true;
+        this.staged |= this.lastStaged > call.changesBefore();
+        // A checkpoint taken during the call holds the key without the reply.
+        return (changed && !this.staged) ? encode() : null;
+    }
+
+}
