@@ -31,7 +31,8 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
             Map.entry("restart", Set.of("id")), Map.entry("move", Set.of("id", "member")),
             Map.entry("cordon", Set.of("member")), Map.entry("uncordon", Set.of("member")),
             Map.entry("drain", Set.of("member")), Map.entry("weight", Set.of("member", "weight")),
-            Map.entry("rebalance", Set.of()), Map.entry("reset-cluster-size", Set.of("members", "force")));
+            Map.entry("pause-moves", Set.of()), Map.entry("resume-moves", Set.of()), Map.entry("rebalance", Set.of()),
+            Map.entry("reset-cluster-size", Set.of("members", "force")));
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 

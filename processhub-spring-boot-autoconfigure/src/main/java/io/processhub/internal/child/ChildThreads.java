@@ -240,6 +240,10 @@ public final class ChildThreads {
         return this.host.checkpoints().counts();
     }
 
+    public int activeEntities() {
+        return this.host.timers().activeEntities();
+    }
+
     /**
      * Return the children whose incarnations have not ended. May be called from any
      * thread.

@@ -39,7 +39,7 @@ public final class ChildTimers implements Runnable {
         this.entities.remove(incarnation);
     }
 
-    public int activeEntities() {
+    int activeEntities() {
         return this.entities.size();
     }
 

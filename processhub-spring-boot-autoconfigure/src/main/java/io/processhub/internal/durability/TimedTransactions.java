@@ -194,7 +194,10 @@ public final class TimedTransactions {
         try {
             return answer.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
         }
-        catch (TimeoutException | ExecutionException ex) {
+        catch (TimeoutException ex) {
+            throw unknown("the commit did not complete within " + this.limit.toMillis() + " ms");
+        }
+        catch (ExecutionException ex) {
             throw unknown(String.valueOf(ex.getMessage()));
         }
         catch (InterruptedException ex) {

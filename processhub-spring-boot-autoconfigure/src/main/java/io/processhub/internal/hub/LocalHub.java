@@ -314,6 +314,11 @@ public final class LocalHub implements Hub {
         return this.run.threads().checkpoints();
     }
 
+    /** Return the number of entities that are active on this member. */
+    public int activeEntities() {
+        return this.run.threads().activeEntities();
+    }
+
     /** Return the children that have a thread here, regardless of the registry. */
     public Set<ChildKey> alive() {
         return this.run.threads().alive();

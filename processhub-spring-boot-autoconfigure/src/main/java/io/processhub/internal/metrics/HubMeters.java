@@ -162,6 +162,9 @@ public final class HubMeters implements MeterBinder {
                 "Children parked on this member because they may have crashed other members")
             .tags(tags)
             .register(registry);
+        gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member")
+            .tags(tags)
+            .register(registry);
         counter("processhub.registry.repairs", this.hub, (hub) -> hub.vitals().repairs(),
                 "Records that differed between this member's view and the registry map and were repaired")
             .tags(tags)

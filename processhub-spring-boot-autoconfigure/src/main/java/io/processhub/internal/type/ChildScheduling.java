@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +58,8 @@ public final class ChildScheduling implements MergedBeanDefinitionPostProcessor,
      */
     @Override
     public @Nullable Object postProcessAfterInitialization(Object bean, String name) {
-        if (!(bean instanceof ChildProcess<?>) || !isScheduled(bean) || !beans().containsBeanDefinition(name)
-                || beans().findAnnotationOnBean(name, HubProcess.class, false) == null) {
+        if (!beans().containsBeanDefinition(name) || !beans().getBeanDefinition(name).isPrototype()
+                || !isScheduled(bean) || beans().findAnnotationOnBean(name, HubProcess.class, false) == null) {
             return bean;
         }
         processors().dropWhile((processor) -> processor != this)

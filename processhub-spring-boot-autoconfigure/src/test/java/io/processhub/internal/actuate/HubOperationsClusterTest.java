@@ -84,6 +84,8 @@ class HubOperationsClusterTest {
                     400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)
                     400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, the number of visible members
                     400 | drain              | {"member": "x"}    | member: x (expected: boot id
+                    400 | pause-moves        | {"member": "a"}    | member: unknown parameter (expected: none)
+                    400 | resume-moves       | {"member": "a"}    | member: unknown parameter (expected: none)
                     400 | stop               | {"ids": "a"}       | ids: unknown parameter (expected: id); did you mean 'id'?
                     400 | start              | {"id": "a"}        | type: not set (expected: a child type)
                     400 | start              | {"id": "a", "type": "idel"} | idel

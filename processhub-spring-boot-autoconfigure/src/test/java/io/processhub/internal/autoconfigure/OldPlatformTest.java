@@ -37,7 +37,7 @@ class OldPlatformTest {
 
     /** Spring Boot 3 and 4 run on Java 17, so the check must load there too. */
     @ParameterizedTest
-    @ValueSource(strings = { "OldPlatform", "OldPlatform$Refusal", "OldPlatform$Analyzer" })
+    @ValueSource(strings = { "OldPlatform", "OldPlatform$UnsupportedPlatformException", "OldPlatform$Analyzer" })
     void checkIsCompiledForJava17(String name) throws IOException {
         try (InputStream bytes = Objects.requireNonNull(getClass().getResourceAsStream(name + ".class"))) {
             assertThat(new DataInputStream(bytes).readLong() & 0xffff).isEqualTo(61);

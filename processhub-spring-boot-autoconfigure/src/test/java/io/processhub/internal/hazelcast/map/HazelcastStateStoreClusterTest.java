@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.strategy.StringPartitioningStrategy;
+import com.hazelcast.spi.impl.PartitionSpecificRunnable;
+import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.runtime.StateClaim;
@@ -19,6 +22,7 @@ import io.processhub.internal.runtime.StateStoreContract;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.MapFaults;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,6 +76,50 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
                 await(store.delete(claim(child).key(), claim(child).epoch()));
             }
         });
+    }
+
+    @Test
+    void confirmedWriteFailsWithoutTheAcknowledgementOfTheBackup() throws Exception {
+        try (HazelcastMembers pair = new HazelcastMembers(2)) {
+            HazelcastStateStore store = new HazelcastStateStore(pair.get(0), "hub");
+            ChildKey child = MapFaults.childOn(pair.get(0), StateKey::new);
+            List<StateClaim> sameBatch = IntStream.range(0, 10_000)
+                .mapToObj(HazelcastStateStoreClusterTest::claim)
+                .filter((claim) -> RegistryBucket.of(claim.key()) == RegistryBucket.of(child))
+                .limit(5)
+                .toList();
+            StateClaim first = sameBatch.getFirst();
+            await(store.open(first));
+            int partition = pair.get(0).getPartitionService().getPartition(new StateKey(child)).getPartitionId();
+            CompletableFuture<Void> resume = new CompletableFuture<>();
+            Accessors.getOperationService(pair.get(1)).execute(new PartitionSpecificRunnable() {
+
+                @Override
+                public int getPartitionId() {
+                    return partition;
+                }
+
+                @Override
+                public void run() {
+                    resume.join();
+                }
+
+            });
+            try {
+                assertThat(await(store.save(first, 1, new byte[] { 1 })).version()).isOne();
+                assertThat(sameBatch.stream().map((claim) -> store.confirm(claim, 2, new byte[] { 2 })).toList())
+                    .allSatisfy((write) -> assertThat(write).failsWithin(Duration.ofSeconds(30))
+                        .withThrowableThat()
+                        .withMessageContaining("backup member did not acknowledge"));
+            }
+            finally {
+                resume.complete(null);
+            }
+            AtomicLong version = new AtomicLong(2);
+            Awaitility.await()
+                .ignoreExceptions()
+                .until(() -> await(store.confirm(first, version.incrementAndGet(), new byte[] { 3 })).version() > 2);
+        }
     }
 
     private static StateClaim claim(int child) {

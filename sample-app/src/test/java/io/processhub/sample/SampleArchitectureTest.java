@@ -1,0 +1,18 @@
+package io.processhub.sample;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Test;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+class SampleArchitectureTest {
+
+    @Test
+    void sampleAndItsTestsUseOnlyTheApi() {
+        noClasses().should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.processhub.internal..", "io.processhub.hazelcast.map")
+            .check(new ClassFileImporter().importPackagesOf(SampleApplication.class));
+    }
+
+}
