@@ -124,11 +124,11 @@ public final class VirtualThreadSchedulerTuner {
         while (!shouldExit()) {
             try {
                 Thread.sleep(INTERVAL);
-                boolean goOn = answered.get();
-                if (goOn) {
+                boolean progressing = answered.get();
+                if (progressing) {
                     answered = startProbe();
                 }
-                boolean ranNow = goOn || progressed;
+                boolean ranNow = progressing || progressed;
                 progressed = false;
                 // Require two consecutive stalls, because a single one may be due to
                 // garbage collection or a busy machine. A carrier added for that would
@@ -155,18 +155,18 @@ public final class VirtualThreadSchedulerTuner {
         return answered;
     }
 
-    private void adapt(boolean goOn) {
-        this.starved = !goOn;
-        if (!goOn && this.addedCarriers > 0) {
+    private void adapt(boolean progressing) {
+        this.starved = !progressing;
+        if (!progressing && this.addedCarriers > 0) {
             nudge();
         }
-        int room = (goOn || !this.vetoes.isEmpty()) ? 0
+        int room = (progressing || !this.vetoes.isEmpty()) ? 0
                 : Math.min(MAX_ADDED_CARRIERS - this.addedCarriers, this.maxPoolSize - scheduler().getParallelism());
         if (room > 0) {
             change(Math.min(room, Math.min(this.addedCarriers + 1, MAX_ADDED_PER_STEP)));
             this.idleChecks = 0;
         }
-        else if (this.addedCarriers > 0 && goOn) {
+        else if (this.addedCarriers > 0 && progressing) {
             this.idleChecks = hasSpareCarrier() ? this.idleChecks + 1 : 0;
             if (this.idleChecks >= IDLE_CHECKS_BEFORE_SHRINK) {
                 change(-1);

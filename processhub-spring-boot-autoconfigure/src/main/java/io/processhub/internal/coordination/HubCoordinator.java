@@ -229,7 +229,7 @@ public final class HubCoordinator {
             case CoordinatorInput.Absent absent -> this.handshake.absent(absent);
             case CoordinatorInput.Received received -> receive(received.message());
             case CoordinatorInput.Start start -> this.parts.starts.begin(start);
-            case CoordinatorInput.RollBackStart wish -> this.parts.lateStarts.cancel(wish);
+            case CoordinatorInput.RollBackStart command -> this.parts.lateStarts.cancel(command);
             case CoordinatorInput.Stop stop -> this.parts.stops.begin(stop);
             case CoordinatorInput.Update update -> this.parts.registry.updateRequests().begin(update);
             case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);

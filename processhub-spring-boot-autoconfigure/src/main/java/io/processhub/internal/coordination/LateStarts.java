@@ -96,9 +96,9 @@ final class LateStarts {
      * Cancel a request: stop its tracked children, whether they have already appeared or
      * appear later.
      */
-    void cancel(CoordinatorInput.RollBackStart wish) {
+    void cancel(CoordinatorInput.RollBackStart request) {
         this.deadlines.forEach((key, byCall) -> {
-            if (byCall.replace(wish.request(), Instant.MIN) != null) {
+            if (byCall.replace(request.request(), Instant.MIN) != null) {
                 this.member.work().soon(key);
             }
         });

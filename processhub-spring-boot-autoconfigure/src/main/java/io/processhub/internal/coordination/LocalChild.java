@@ -237,13 +237,13 @@ final class LocalChild {
      * @return whether the child was resumed
      */
     boolean resume() {
-        boolean goesOn = this.phase == ChildPhase.STOPPING && this.freezing;
-        if (goesOn) {
+        boolean continues = this.phase == ChildPhase.STOPPING && this.freezing;
+        if (continues) {
             this.phase = ChildPhase.RUNNING;
             this.freezing = false;
             this.freezeRejected = true;
         }
-        return goesOn;
+        return continues;
     }
 
     /** Return whether the child is running, or is freezing and may still resume. */

@@ -154,18 +154,18 @@ final class Restarts {
      * Request a restart by incrementing the incarnation in the claim. The holder, which
      * can be any member, restarts the child when it sees the updated record.
      */
-    void restart(CoordinatorInput.Restart wish) {
-        ChildRecord row = this.registry.view().get(wish.key());
-        Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(wish.holder());
-        if (claim == null || claim.epoch() != wish.epoch()) {
+    void restart(CoordinatorInput.Restart request) {
+        ChildRecord row = this.registry.view().get(request.key());
+        Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(request.holder());
+        if (claim == null || claim.epoch() != request.epoch()) {
             return;
         }
-        if (this.registry.calls().isBusy(wish.key())) {
-            this.member.later(this.retryDelay, () -> restart(wish));
+        if (this.registry.calls().isBusy(request.key())) {
+            this.member.later(this.retryDelay, () -> restart(request));
             return;
         }
         this.registry.calls()
-            .add(new RegistryCommand.Update(wish.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
+            .add(new RegistryCommand.Update(request.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
                     claim.incarnation() + 1, claim.error()));
     }
 
@@ -202,10 +202,10 @@ final class Restarts {
 
     /** Apply a changed spec. A child that is down is retried if its arguments changed. */
     void change(ChildRecord row, LocalChild child) {
-        boolean anew = !Objects.equals(child.spec().args(), row.spec().args());
+        boolean argsChanged = !Objects.equals(child.spec().args(), row.spec().args());
         child.change(row, policy(row.spec()));
         this.children.invalidatePlacement(row.key());
-        if (anew && !child.phase().hasThread()) {
+        if (argsChanged && !child.phase().hasThread()) {
             beginRestart(child);
         }
     }

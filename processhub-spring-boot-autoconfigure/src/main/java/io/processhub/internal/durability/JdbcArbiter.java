@@ -134,9 +134,9 @@ public final class JdbcArbiter implements Arbiter {
         used.set(connection);
         boolean good = false;
         try {
-            ArbiterRecord ruling = decide(question, connection);
+            ArbiterRecord arbiterRecord = decide(question, connection);
             good = used.compareAndSet(connection, null) && this.cachedConnection.compareAndSet(null, connection);
-            return ruling;
+            return arbiterRecord;
         }
         finally {
             if (!good) {
@@ -266,12 +266,12 @@ public final class JdbcArbiter implements Arbiter {
      * Format the voters one per line, each preceded by the number of the record that
      * added it.
      */
-    private static String text(VoterSet electorate) {
+    private static String text(VoterSet voterSet) {
         StringBuilder text = new StringBuilder();
-        electorate.voters()
+        voterSet.voters()
             .forEach((address, letIn) -> text.append(letIn.ballot())
                 .append(' ')
-                .append(electorate.admitted().get(address))
+                .append(voterSet.admitted().get(address))
                 .append('\n'));
         return text.toString();
     }

@@ -45,9 +45,9 @@ final class EventQueue implements AutoCloseable {
     }
 
     /** Enqueue the delivery of an event without blocking. */
-    void add(Runnable telling) {
+    void add(Runnable notifier) {
         try {
-            this.executor.execute(() -> deliver(telling));
+            this.executor.execute(() -> deliver(notifier));
         }
         catch (RejectedExecutionException ex) {
             if (this.executor.isShutdown()) {

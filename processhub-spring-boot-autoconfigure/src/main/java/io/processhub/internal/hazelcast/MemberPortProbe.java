@@ -72,11 +72,11 @@ final class MemberPortProbe extends MembershipAdapter {
     /**
      * Probe the addresses concurrently. Return those at which a member responds, and
      * those at which nothing listens, because a member may still start there.
-     * @param patience how long to keep probing if no member responds but some port is
+     * @param timeout how long to keep probing if no member responds but some port is
      * silent, because that port may belong to the only other member, which is paused
      */
-    Collection<Address> candidates(Collection<Address> addresses, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    Collection<Address> candidates(Collection<Address> addresses, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
         Map<Address, ProbeResult> found = probe(addresses);
         while (found.containsValue(ProbeResult.SILENT) && !found.containsValue(ProbeResult.MEMBER)
                 && System.nanoTime() - end < 0 && !Thread.currentThread().isInterrupted()) {

@@ -76,11 +76,11 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
     }
 
     /** Handle a command forwarded by another member. */
-    void receive(Operate wish) {
-        if (wish.member().equals(this.self) && this.gate.isOpen()) {
+    void receive(Operate request) {
+        if (request.member().equals(this.self) && this.gate.isOpen()) {
             log.info("Hub {}: Executing operator command {}, forwarded by another member", this.hubId,
-                    wish.operation());
-            this.executor.execute(() -> this.local.accept(wish.operation(), wish.weight()));
+                    request.operation());
+            this.executor.execute(() -> this.local.accept(request.operation(), request.weight()));
         }
     }
 

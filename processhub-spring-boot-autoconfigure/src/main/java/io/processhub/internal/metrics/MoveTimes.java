@@ -22,7 +22,7 @@ final class MoveTimes {
 
     private final Map<ChildKey, Departure> inFlight = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ChildKey, Departure> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ChildKey, Departure> oldest) {
             return size() > MAX_IN_FLIGHT;
         }
     };

@@ -76,20 +76,20 @@ public final class EffectiveSettings {
      * @return whether the request was new to this member
      */
     public boolean mergePause(MemberProfile theirs) {
-        MovePause heard = theirs.pause();
-        boolean news = heard != null && heard.isAfter(this.pause);
-        if (heard != null && news) {
-            adopt(heard);
+        MovePause received = theirs.pause();
+        boolean newer = received != null && received.isAfter(this.pause);
+        if (received != null && newer) {
+            adopt(received);
         }
-        return news;
+        return newer;
     }
 
-    private void adopt(MovePause wish) {
-        boolean changes = wish.on() != this.pause.on();
-        this.pause = wish;
+    private void adopt(MovePause request) {
+        boolean changes = request.on() != this.pause.on();
+        this.pause = request;
         introduce();
         if (changes) {
-            this.member.info(wish.on() ? "Moves are paused. Running children stay on their current members."
+            this.member.info(request.on() ? "Moves are paused. Running children stay on their current members."
                     : "Moves have been resumed.");
         }
         List<String> deaf = this.member.membership()
@@ -98,7 +98,7 @@ public final class EffectiveSettings {
             .filter((other) -> this.member.membership().profile(other.id()).pause() == null)
             .map(Member::name)
             .toList();
-        if (changes && wish.on() && !deaf.isEmpty()) {
+        if (changes && request.on() && !deaf.isEmpty()) {
             this.member.warn("Members " + deaf + " run an earlier version that cannot pause moves."
                     + " They will continue to move their children.");
         }
@@ -106,12 +106,12 @@ public final class EffectiveSettings {
 
     /** Follow the oldest member's settings, and log any differences between members. */
     public void membersChanged() {
-        Member eldest = this.member.membership()
+        Member oldest = this.member.membership()
             .staying()
             .stream()
             .findFirst()
             .orElseGet(this.member.membership()::self);
-        follow(eldest);
+        follow(oldest);
         Map<String, String> found = new TreeMap<>();
         this.member.membership().members().forEach((member) -> compare(member, found));
         List<String> now = List.copyOf(found.values());
@@ -125,7 +125,7 @@ public final class EffectiveSettings {
         else {
             this.member.warn("Settings differ between members: " + String.join("; ", now)
                     + ". Until they match, all members place children using the settings of the oldest member, "
-                    + eldest.name() + ".");
+                    + oldest.name() + ".");
         }
     }
 
@@ -133,21 +133,21 @@ public final class EffectiveSettings {
      * Switch to the oldest member's strategies. A member that reports no settings is
      * assumed to have the current ones.
      */
-    private void follow(Member eldest) {
-        Map<String, String> theirs = this.member.membership().profile(eldest.id()).settings();
+    private void follow(Member oldest) {
+        Map<String, String> theirs = this.member.membership().profile(oldest.id()).settings();
         if (theirs.isEmpty() || theirs.equals(this.followed)) {
             return;
         }
         this.followed = theirs;
-        this.strategies = theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, eldest);
+        this.strategies = theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest);
     }
 
-    private OwnerStrategies read(Map<String, String> theirs, Member eldest) {
+    private OwnerStrategies read(Map<String, String> theirs, Member oldest) {
         try {
             return this.own.reader().apply(theirs);
         }
         catch (RuntimeException ex) {
-            this.member.warn("Cannot apply the settings of the oldest member, " + eldest.name() + " (" + ex.getMessage()
+            this.member.warn("Cannot apply the settings of the oldest member, " + oldest.name() + " (" + ex.getMessage()
                     + "). This member uses its own settings, so children may move back and forth until the settings match.");
             return this.ownStrategies;
         }

@@ -51,9 +51,9 @@ final class ArbiterLease {
     /**
      * Return whether this member may vote under the arbiter record with the given number.
      */
-    boolean isValid(long ruling, Instant now) {
-        boolean normal = now.isBefore(this.end) || (ruling > this.lastRead && now.isBefore(this.endOfLater));
-        return normal && (!isShort(ruling) || isWithinShortTimeout(now));
+    boolean isValid(long number, Instant now) {
+        boolean normal = now.isBefore(this.end) || (number > this.lastRead && now.isBefore(this.endOfLater));
+        return normal && (!isShort(number) || isWithinShortTimeout(now));
     }
 
     private boolean isWithinShortTimeout(Instant now) {
@@ -64,8 +64,8 @@ final class ArbiterLease {
      * Return whether this member must apply the short timeout under the arbiter record
      * with the given number.
      */
-    boolean isShort(long ruling) {
-        return ruling <= this.shortUpTo;
+    boolean isShort(long number) {
+        return number <= this.shortUpTo;
     }
 
     /** Return the lowest record number to which only the outage time applies. */
@@ -101,11 +101,11 @@ final class ArbiterLease {
      * sent.
      * @param current the number of the latest record that this member knows
      */
-    void read(long ruling, long current, Instant sentAt) {
+    void read(long number, long current, Instant sentAt) {
         if (current > this.lastRead && this.endOfLater.isAfter(this.end)) {
             this.end = this.endOfLater;
         }
-        this.lastRead = ruling;
+        this.lastRead = number;
         this.endOfLater = sentAt.plus(this.normalDuration);
     }
 

@@ -244,11 +244,11 @@ final class Arbitration implements VoterSetManager {
         }
     }
 
-    private void warnUnreachableVoters(VoterSet electorate) {
+    private void warnUnreachableVoters(VoterSet voterSet) {
         if (!this.warned && isOver(this.outsideSince, WARNING_DELAY)) {
             this.warned = true;
             this.member.warn("None of the voters in the arbiter's record for this hub is reachable: "
-                    + LiveVoterSelector.voters(electorate).keySet()
+                    + LiveVoterSelector.voters(voterSet).keySet()
                     + ". If they are running, check the network and whether another cluster shares the database."
                     + " Children will start on this member once those voters have not contacted the arbiter for "
                     + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
@@ -270,15 +270,15 @@ final class Arbitration implements VoterSetManager {
      * Return whether a voter has responded recently, or the voters have not had enough
      * time to respond.
      */
-    private boolean isAnyVoterResponsive(VoterSet electorate) {
-        Duration patience = this.times.duration().multipliedBy(2);
+    private boolean isAnyVoterResponsive(VoterSet voterSet) {
+        Duration timeout = this.times.duration().multipliedBy(2);
         boolean met = this.member.membership().knowsAllNodes()
                 || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
-        return !met || !isOver(this.outsideSince, patience)
-                || LiveVoterSelector.voters(electorate)
+        return !met || !isOver(this.outsideSince, timeout)
+                || LiveVoterSelector.voters(voterSet)
                     .keySet()
                     .stream()
-                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), patience));
+                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout));
     }
 
     /**
@@ -354,8 +354,8 @@ final class Arbitration implements VoterSetManager {
         this.nextRequestAt = this.member.now().plus(this.backoff);
     }
 
-    private boolean isOver(@Nullable Instant since, Duration patience) {
-        return since == null || !this.member.now().isBefore(since.plus(patience));
+    private boolean isOver(@Nullable Instant since, Duration timeout) {
+        return since == null || !this.member.now().isBefore(since.plus(timeout));
     }
 
     /** Handle the arbiter's response, or the failure of the request. */
@@ -421,8 +421,8 @@ final class Arbitration implements VoterSetManager {
         this.arbiterFailure = failure;
     }
 
-    private void adopt(VoterSet electorate) {
-        if (this.voting.adopt(electorate, false)) {
+    private void adopt(VoterSet voterSet) {
+        if (this.voting.adopt(voterSet, false)) {
             this.lease.renewSoon();
         }
     }

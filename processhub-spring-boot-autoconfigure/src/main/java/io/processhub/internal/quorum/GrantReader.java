@@ -89,16 +89,16 @@ final class GrantReader {
      * Return the number of voters, including this member, that know all of their own
      * grants.
      */
-    int countIncludingSelf(VoterSet electorate) {
-        return count(electorate, Knowledge.OWN) + 1;
+    int countIncludingSelf(VoterSet voterSet) {
+        return count(voterSet, Knowledge.OWN) + 1;
     }
 
     /**
      * Return the number of voters in the given set that have responded with at least the
      * given knowledge.
      */
-    int count(VoterSet electorate, Knowledge least) {
-        return (int) electorate.voters()
+    int count(VoterSet voterSet, Knowledge least) {
+        return (int) voterSet.voters()
             .keySet()
             .stream()
             .map(this.sources::get)
@@ -107,12 +107,12 @@ final class GrantReader {
     }
 
     /** Return whether a voter that knows every grant has responded. */
-    boolean hasReadAll(VoterSet electorate) {
-        return count(electorate, Knowledge.ALL) > 0;
+    boolean hasReadAll(VoterSet voterSet) {
+        return count(voterSet, Knowledge.ALL) > 0;
     }
 
-    boolean hasReadEnough(VoterSet electorate) {
-        return hasRead(electorate, VotingMessage.Knowledge.ALL);
+    boolean hasReadEnough(VoterSet voterSet) {
+        return hasRead(voterSet, VotingMessage.Knowledge.ALL);
     }
 
     /**
@@ -121,9 +121,9 @@ final class GrantReader {
      * counting itself. A restarted voter needs enough voters to include one of those that
      * granted a child together with its predecessor at this address.
      */
-    boolean hasRead(VoterSet electorate, VotingMessage.Knowledge least) {
-        int needed = electorate.hasAdmitted(this.member.self()) ? electorate.majority() - 1 : electorate.blocking();
-        return count(electorate, least) >= Math.max(1, needed);
+    boolean hasRead(VoterSet voterSet, VotingMessage.Knowledge least) {
+        int needed = voterSet.hasAdmitted(this.member.self()) ? voterSet.majority() - 1 : voterSet.blocking();
+        return count(voterSet, least) >= Math.max(1, needed);
     }
 
     /**
@@ -132,11 +132,10 @@ final class GrantReader {
      * of them remember what they accepted that the rest, including restarted voters, are
      * not a majority.
      */
-    boolean isRestHarmless(VoterSet electorate) {
-        int answered = count(electorate, VotingMessage.Knowledge.NONE)
-                + (electorate.hasVoter(this.member.self()) ? 1 : 0);
-        return answered == electorate.voters().size()
-                || count(electorate, VotingMessage.Knowledge.OWN) >= electorate.blocking();
+    boolean isRestHarmless(VoterSet voterSet) {
+        int answered = count(voterSet, VotingMessage.Knowledge.NONE) + (voterSet.hasVoter(this.member.self()) ? 1 : 0);
+        return answered == voterSet.voters().size()
+                || count(voterSet, VotingMessage.Knowledge.OWN) >= voterSet.blocking();
     }
 
 }

@@ -120,8 +120,8 @@ public final class GrantTable {
         if (entry == null || entry.free) {
             return 0;
         }
-        Instant heard = (entry.held() != null) ? holder(entry.holder).renewedAt : entry.since;
-        Instant end = (entry.since.isAfter(heard) ? entry.since : heard).plus(this.reservationTimeout);
+        Instant lastSeen = (entry.held() != null) ? holder(entry.holder).renewedAt : entry.since;
+        Instant end = (entry.since.isAfter(lastSeen) ? entry.since : lastSeen).plus(this.reservationTimeout);
         return now.isBefore(end) ? Duration.between(now, end).toMillis() + 1 : 0;
     }
 

@@ -216,25 +216,25 @@ public final class Grants {
     }
 
     private void send(MemberId holder, Map<ChildKey, Long> grants) {
-        VoterSet electorate = this.voting.voterSet();
-        if (electorate == null) {
+        VoterSet voterSet = this.voting.voterSet();
+        if (voterSet == null) {
             return;
         }
         for (List<Map.Entry<ChildKey, Long>> chunk : Outbox.chunks(List.copyOf(grants.entrySet()))) {
             Map<ChildKey, Long> part = new LinkedHashMap<>();
             chunk.forEach((grant) -> part.put(grant.getKey(), grant.getValue()));
-            send(electorate, new GrantRound(this.member.now(), electorate.term(), holder, part));
+            send(voterSet, new GrantRound(this.member.now(), voterSet.term(), holder, part));
         }
     }
 
-    private void send(VoterSet electorate, GrantRound ask) {
+    private void send(VoterSet voterSet, GrantRound ask) {
         long sequence = this.member.nextSequence();
         this.open.put(sequence, ask);
         this.inFlight.addAll(ask.grants.keySet());
         for (Member voter : this.voting.voters()) {
             this.member.send(voter.node(),
                     new VotingMessage.GrantRequest(this.member.self(), this.member.membership().self().node(), sequence,
-                            electorate.term(), electorate, ask.holder, ask.grants));
+                            voterSet.term(), voterSet, ask.holder, ask.grants));
         }
         Duration answerTime = this.times.responseTimeout();
         this.member.later(answerTime, () -> expire(sequence));
@@ -245,9 +245,9 @@ public final class Grants {
         if (this.voting.adopt(answer.status().voterSet(), false)) {
             this.lease.renewSoon();
         }
-        VoterSet electorate = this.voting.voterSet();
-        if (ask == null || electorate == null || !answer.confirmed() || isLate(ask)
-                || !ask.term.equals(electorate.term())) {
+        VoterSet voterSet = this.voting.voterSet();
+        if (ask == null || voterSet == null || !answer.confirmed() || isLate(ask)
+                || !ask.term.equals(voterSet.term())) {
             return;
         }
         ask.votes.put(answer.voter().address(), true);
@@ -256,24 +256,24 @@ public final class Grants {
             this.floors.merge(key, refusal.epoch(), Math::max);
             ask.maxWaitMillis = Math.max(ask.maxWaitMillis, refusal.waitMillis());
         });
-        count(answer.sequence(), ask, electorate);
+        count(answer.sequence(), ask, voterSet);
     }
 
     private boolean isLate(GrantRound ask) {
         return this.member.now().isAfter(ask.sentAt.plus(this.times.responseTimeout()));
     }
 
-    private void count(long sequence, GrantRound ask, VoterSet electorate) {
-        int votes = electorate.count(ask.votes);
+    private void count(long sequence, GrantRound ask, VoterSet voterSet) {
+        int votes = voterSet.count(ask.votes);
         List<ChildKey> granted = new ArrayList<>();
         List<ChildKey> refused = new ArrayList<>();
         List<ChildKey> undecided = new ArrayList<>();
         ask.grants.keySet().forEach((key) -> {
             int refusals = ask.refusals.getOrDefault(key, 0);
-            if (votes - refusals >= electorate.quorum()) {
+            if (votes - refusals >= voterSet.quorum()) {
                 granted.add(key);
             }
-            else if (refusals > electorate.voters().size() - electorate.quorum()) {
+            else if (refusals > voterSet.voters().size() - voterSet.quorum()) {
                 refused.add(key);
             }
             else if (refusals > 0) {

@@ -30,16 +30,16 @@ final class IdleRecordDetector {
     }
 
     /** Record a response of the arbiter that has just arrived. */
-    void observe(@Nullable ArbiterRecord ruling, Instant sentAt, Instant now) {
+    void observe(@Nullable ArbiterRecord arbiterRecord, Instant sentAt, Instant now) {
         ArbiterRecord before = this.last;
-        if (ruling == null || before == null || ruling.number() != before.number()
-                || !ruling.confirmedAt().equals(before.confirmedAt())) {
+        if (arbiterRecord == null || before == null || arbiterRecord.number() != before.number()
+                || !arbiterRecord.confirmedAt().equals(before.confirmedAt())) {
             this.unchangedSince = now;
             this.changed = this.started;
-            this.ageAtFirstRead = (ruling == null || this.started) ? Duration.ZERO : age(ruling, sentAt);
+            this.ageAtFirstRead = (arbiterRecord == null || this.started) ? Duration.ZERO : age(arbiterRecord, sentAt);
         }
         this.started = true;
-        this.last = ruling;
+        this.last = arbiterRecord;
     }
 
     /**
@@ -47,9 +47,10 @@ final class IdleRecordDetector {
      * member's clock and by the arbiter's. This saves a member that starts long after all
      * others died from waiting for the whole outage time again.
      */
-    private static Duration age(ArbiterRecord ruling, Instant sentAt) {
-        Instant earlier = sentAt.isBefore(ruling.readAt()) ? sentAt : ruling.readAt();
-        return earlier.isAfter(ruling.confirmedAt()) ? Duration.between(ruling.confirmedAt(), earlier) : Duration.ZERO;
+    private static Duration age(ArbiterRecord arbiterRecord, Instant sentAt) {
+        Instant earlier = sentAt.isBefore(arbiterRecord.readAt()) ? sentAt : arbiterRecord.readAt();
+        return earlier.isAfter(arbiterRecord.confirmedAt()) ? Duration.between(arbiterRecord.confirmedAt(), earlier)
+                : Duration.ZERO;
     }
 
     /**
@@ -64,13 +65,13 @@ final class IdleRecordDetector {
      * unless they have confirmed the record since it was last read.
      */
     boolean isExpired(Instant now) {
-        ArbiterRecord ruling = this.last;
-        if (ruling == null) {
+        ArbiterRecord arbiterRecord = this.last;
+        if (arbiterRecord == null) {
             return false;
         }
         Duration idle = Duration.between(this.unchangedSince, now);
         return idle.plus(this.ageAtFirstRead).compareTo(this.outage) > 0
-                || (ruling.timeout().isPositive() && idle.compareTo(ruling.timeout()) > 0);
+                || (arbiterRecord.timeout().isPositive() && idle.compareTo(arbiterRecord.timeout()) > 0);
     }
 
 }

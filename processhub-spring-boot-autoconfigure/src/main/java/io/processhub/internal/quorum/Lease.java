@@ -65,10 +65,10 @@ public final class Lease {
     }
 
     /** Return whether all connected voters have voted under the given voter set. */
-    boolean isConfirmedByAll(VoterSet electorate) {
+    boolean isConfirmedByAll(VoterSet voterSet) {
         return this.voting.voters().stream().allMatch((voter) -> {
             Peer peer = this.peers.get(voter.id());
-            return peer != null && !electorate.term().isAfter(peer.confirmedIn);
+            return peer != null && !voterSet.term().isAfter(peer.confirmedIn);
         });
     }
 
@@ -77,8 +77,8 @@ public final class Lease {
      * earlier sets. Otherwise, a grant might be known to only one voter and be lost with
      * it.
      */
-    public boolean isInformed(VoterSet electorate) {
-        return informed(electorate, electorate) >= electorate.majority();
+    public boolean isInformed(VoterSet voterSet) {
+        return informed(voterSet, voterSet) >= voterSet.majority();
     }
 
     /**
@@ -86,15 +86,15 @@ public final class Lease {
      * earlier grants. A leaving voter must not be removed while connected voters still
      * need to read its grants.
      */
-    boolean isInformedWithout(VoterSet electorate, VoterSet next) {
+    boolean isInformedWithout(VoterSet voterSet, VoterSet next) {
         long here = this.voting.voters().stream().filter((voter) -> next.hasVoter(voter.id())).count();
-        return informed(electorate, next) >= Math.min(next.majority(), here);
+        return informed(voterSet, next) >= Math.min(next.majority(), here);
     }
 
-    private long informed(VoterSet electorate, VoterSet among) {
+    private long informed(VoterSet voterSet, VoterSet among) {
         return this.voting.voters().stream().filter((voter) -> {
             Peer peer = this.peers.get(voter.id());
-            return among.hasVoter(voter.id()) && peer != null && !electorate.term().isAfter(peer.informedIn);
+            return among.hasVoter(voter.id()) && peer != null && !voterSet.term().isAfter(peer.informedIn);
         }).count();
     }
 
@@ -221,13 +221,13 @@ public final class Lease {
 
     private void requestRenewal() {
         this.urgent = false;
-        VoterSet electorate = this.voting.voterSet();
+        VoterSet voterSet = this.voting.voterSet();
         this.rounds.values().removeIf(this::isLate);
-        if (electorate != null) {
+        if (voterSet != null) {
             long sequence = this.member.nextSequence();
-            this.rounds.put(sequence, new Round(this.member.now(), this.holdings.version(), electorate.term(),
+            this.rounds.put(sequence, new Round(this.member.now(), this.holdings.version(), voterSet.term(),
                     new HashMap<>(), new HashMap<>()));
-            this.voting.voters().forEach((voter) -> send(voter, sequence, electorate));
+            this.voting.voters().forEach((voter) -> send(voter, sequence, voterSet));
         }
     }
 
@@ -235,14 +235,14 @@ public final class Lease {
         return this.member.now().isAfter(round.sentAt().plus(this.times.responseTimeout()));
     }
 
-    private void send(Member voter, long sequence, VoterSet electorate) {
+    private void send(Member voter, long sequence, VoterSet voterSet) {
         Peer peer = this.peers.computeIfAbsent(voter.id(), (id) -> new Peer());
         long base = this.holdings.remembers(peer.version) ? peer.version : -1;
         Map<ChildKey, Long> changes = (base < 0) ? this.holdings.all() : this.holdings.since(base);
-        boolean known = peer.term.equals(electorate.term());
+        boolean known = peer.term.equals(voterSet.term());
         this.member.send(voter.node(),
                 new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
-                        electorate.term(), known ? null : electorate, this.holdings.version(), base, changes));
+                        voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes));
     }
 
     void receive(VotingMessage.LeaseResponse answer) {
@@ -278,9 +278,9 @@ public final class Lease {
     }
 
     private void count(Round round) {
-        VoterSet electorate = this.voting.voterSet();
-        int votes = (electorate == null) ? 0 : electorate.count(round.votes());
-        if (electorate == null || votes < electorate.quorum()) {
+        VoterSet voterSet = this.voting.voterSet();
+        int votes = (voterSet == null) ? 0 : voterSet.count(round.votes());
+        if (voterSet == null || votes < voterSet.quorum()) {
             return;
         }
         Instant before = this.until;
@@ -289,7 +289,7 @@ public final class Lease {
             this.validSince = isValid() ? this.validSince : this.member.now();
             this.until = end;
             this.confirmedAt = round.sentAt();
-            limit(round, votes - electorate.quorum(), before);
+            limit(round, votes - voterSet.quorum(), before);
             cover(round.version());
             this.member.outbox().add(new Effect.Renewed(end));
         }

@@ -193,9 +193,9 @@ final class LiveVoterSelector {
      * Return whether another voter has the same address and machine as this member. That
      * voter must be down, because two members cannot run there at the same time.
      */
-    boolean hasPredecessor(VoterSet electorate) {
+    boolean hasPredecessor(VoterSet voterSet) {
         MemberId self = this.member.self();
-        return voters(electorate).keySet()
+        return voters(voterSet).keySet()
             .stream()
             .anyMatch((voter) -> !voter.equals(self) && place(voter).equals(place(self)));
     }
@@ -245,13 +245,13 @@ final class LiveVoterSelector {
     }
 
     private Instant timesOutAt(MemberId voter, int percent) {
-        Instant heard = later(this.lease.lastResponse(voter), this.awakeSince);
+        Instant lastSeen = later(this.lease.lastResponse(voter), this.awakeSince);
         // After the voter set changes, the smaller side restarts its timeout. The larger
         // side must not, or its lease would expire before it has evicted the remaining
         // voters.
         Instant ruled = this.voting.adoptedAt();
-        boolean restart = heard.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
-        Instant since = restart ? ruled : heard;
+        boolean restart = lastSeen.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
+        Instant since = restart ? ruled : lastSeen;
         // While this member was paused, it neither sent requests nor read responses.
         Duration paused = this.delays.tailMap(since, false).values().stream().reduce(Duration.ZERO, Duration::plus);
         return since.plus(this.times.percent(percent)).plus(paused);

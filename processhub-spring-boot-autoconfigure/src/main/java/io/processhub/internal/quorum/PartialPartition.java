@@ -84,20 +84,20 @@ final class PartialPartition {
         return since.isBefore(this.member.now()) ? since : this.member.now();
     }
 
-    private boolean isOver(Instant since, Duration patience) {
-        return !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(patience));
+    private boolean isOver(Instant since, Duration timeout) {
+        return !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(timeout));
     }
 
     /**
      * Handle a removal request. Only the oldest node can remove another node from the
      * cluster.
      */
-    void receive(VotingMessage.RemovalRequest unheard) {
-        boolean eldest = this.member.membership().oldestNode().equals(this.member.membership().self().node());
-        if (eldest && isOver(this.heldSince, TIMEOUT) && this.nodes.contains(unheard.node())) {
-            this.member.warn("Member " + unheard.member() + " can reach this member but too few voters (partial"
+    void receive(VotingMessage.RemovalRequest unreachable) {
+        boolean oldest = this.member.membership().oldestNode().equals(this.member.membership().self().node());
+        if (oldest && isOver(this.heldSince, TIMEOUT) && this.nodes.contains(unreachable.node())) {
+            this.member.warn("Member " + unreachable.member() + " can reach this member but too few voters (partial"
                     + " network partition). Removing it from the cluster until the network recovers.");
-            this.member.outbox().add(new Effect.RemoveNode(unheard.node()));
+            this.member.outbox().add(new Effect.RemoveNode(unreachable.node()));
         }
     }
 

@@ -107,9 +107,9 @@ final class Proposer implements VoterSetManager {
 
     private void begin() {
         VoterSet present = this.voting.voterSet();
-        VoterSet told = this.rejected;
-        if (present == null && told != null) {
-            prepareAgain(open(), told);
+        VoterSet notified = this.rejected;
+        if (present == null && notified != null) {
+            prepareAgain(open(), notified);
         }
         else if (present == null) {
             List<Member> here = this.member.membership().members();

@@ -145,7 +145,7 @@ public final class QuorumProtocol {
             case VotingMessage.Promise promise -> this.voterSetManager.receive(promise);
             case VotingMessage.Propose propose -> this.voterSetManager.receive(propose);
             case VotingMessage.Accepted accepted -> this.voterSetManager.receive(accepted);
-            case VotingMessage.RemovalRequest unheard -> this.partition.receive(unheard);
+            case VotingMessage.RemovalRequest unreachable -> this.partition.receive(unreachable);
         }
     }
 
@@ -222,9 +222,9 @@ public final class QuorumProtocol {
      * itself and has only learned of the voters from other members.
      */
     public boolean isNeeded() {
-        VoterSet electorate = this.voting.voterSet();
-        return this.voting.isRequired() && electorate != null && !this.member.membership().staying().isEmpty()
-                && (electorate.hasVoter(this.member.self()) || !this.lease.isInformed(electorate));
+        VoterSet voterSet = this.voting.voterSet();
+        return this.voting.isRequired() && voterSet != null && !this.member.membership().staying().isEmpty()
+                && (voterSet.hasVoter(this.member.self()) || !this.lease.isInformed(voterSet));
     }
 
 }

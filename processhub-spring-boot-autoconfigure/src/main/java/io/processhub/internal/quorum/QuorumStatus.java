@@ -116,9 +116,9 @@ public final class QuorumStatus {
      * its vote to regain their quorum.
      */
     public boolean isGivenUp() {
-        Duration patience = this.times.duration().multipliedBy(LEAVE_TIMEOUT_LEASES);
+        Duration timeout = this.times.duration().multipliedBy(LEAVE_TIMEOUT_LEASES);
         Instant since = this.missingSince.isAfter(this.leavingSince) ? this.missingSince : this.leavingSince;
-        return isMissing() && !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(patience));
+        return isMissing() && !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(timeout));
     }
 
     /** Return whether starts should wait for the first quorum. */
@@ -192,8 +192,8 @@ public final class QuorumStatus {
      * respond or to be evicted, instead of being stopped and started again.
      */
     private boolean isWaitingForAllVoters() {
-        VoterSet electorate = this.voting.voterSet();
-        if (electorate == null || !electorate.isArbitrated() || !electorate.hasVoter(this.member.self())) {
+        VoterSet voterSet = this.voting.voterSet();
+        if (voterSet == null || !voterSet.isArbitrated() || !voterSet.hasVoter(this.member.self())) {
             return false;
         }
         Duration duration = this.times.duration();
@@ -202,18 +202,18 @@ public final class QuorumStatus {
             return true;
         }
         return this.lease.until().isAfter(this.member.now().minus(duration.multipliedBy(MAX_SUSPENSION)))
-                && (this.awakeSince.isAfter(leaseAgo) || LiveVoterSelector.voters(electorate)
+                && (this.awakeSince.isAfter(leaseAgo) || LiveVoterSelector.voters(voterSet)
                     .keySet()
                     .stream()
                     .allMatch((voter) -> this.lease.lastResponse(voter).isAfter(leaseAgo.minus(duration))));
     }
 
     private void publish() {
-        VoterSet electorate = this.voting.voterSet();
-        int visible = (electorate == null) ? this.member.membership().members().size()
+        VoterSet voterSet = this.voting.voterSet();
+        int visible = (voterSet == null) ? this.member.membership().members().size()
                 : this.lease.responsiveVoters().size();
-        int required = (electorate == null)
-                ? needed(this.strategy, this.guard, this.member.membership().members().size()) : electorate.quorum();
+        int required = (voterSet == null) ? needed(this.strategy, this.guard, this.member.membership().members().size())
+                : voterSet.quorum();
         Quorum now = new Quorum(this.held, visible, required);
         if (!now.equals(this.published)) {
             this.published = now;

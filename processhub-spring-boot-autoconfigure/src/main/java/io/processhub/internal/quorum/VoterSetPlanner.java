@@ -71,9 +71,9 @@ final class VoterSetPlanner {
         if (present == null) {
             return;
         }
-        List<MemberId> newcomers = joiningMembers(present);
-        this.firstSeenAt.keySet().retainAll(newcomers);
-        newcomers.forEach((newcomer) -> this.firstSeenAt.putIfAbsent(newcomer, this.member.now()));
+        List<MemberId> joining = joiningMembers(present);
+        this.firstSeenAt.keySet().retainAll(joining);
+        joining.forEach((newcomer) -> this.firstSeenAt.putIfAbsent(newcomer, this.member.now()));
         List<String> here = this.member.membership().members().stream().map((member) -> member.id().address()).toList();
         this.lostAt.keySet().removeIf((address) -> here.contains(address) || !present.voters().containsKey(address));
         present.voters()
@@ -89,21 +89,21 @@ final class VoterSetPlanner {
      */
     @Nullable VoterSet next(VoterSet present) {
         String leaving = leaving(present);
-        List<MemberId> newcomers = joiningMembers(present);
+        List<MemberId> joining = joiningMembers(present);
         if (leaving != null && !staysVoter(present)) {
-            return newcomers.isEmpty() ? null : present.with(newcomers.getFirst(), this.strategy);
+            return joining.isEmpty() ? null : present.with(joining.getFirst(), this.strategy);
         }
         int size = present.voters().size();
-        int best = present.bestSize(this.strategy, size + newcomers.size());
+        int best = present.bestSize(this.strategy, size + joining.size());
         if (leaving == null) {
             this.keptAmong = Map.of();
             warn(present, best);
-            return towards(best, present, newcomers);
+            return towards(best, present, joining);
         }
-        if (!newcomers.isEmpty() && best >= size && isKeptForSuccessor(present, leaving)) {
+        if (!joining.isEmpty() && best >= size && isKeptForSuccessor(present, leaving)) {
             // There may briefly be one more voter than the strategy allows. A quorum is
             // still a majority.
-            return towards(size + 1, present, newcomers);
+            return towards(size + 1, present, joining);
         }
         return without(present, firstToRemove(present, leaving));
     }
@@ -112,13 +112,13 @@ final class VoterSetPlanner {
      * Return the next step toward a voter set of the given size whose voters are all
      * connected, or {@code null} if no step is possible now.
      */
-    private @Nullable VoterSet towards(int best, VoterSet present, List<MemberId> newcomers) {
+    private @Nullable VoterSet towards(int best, VoterSet present, List<MemberId> joining) {
         int size = present.voters().size();
         boolean replacing = (isReplacing() || best <= size) && !this.lostAt.isEmpty();
-        if (!newcomers.isEmpty() && best > size && !replacing && isSettled(present) && isReady(newcomers)) {
-            return present.with(newcomers.getFirst(), this.strategy);
+        if (!joining.isEmpty() && best > size && !replacing && isSettled(present) && isReady(joining)) {
+            return present.with(joining.getFirst(), this.strategy);
         }
-        if (!newcomers.isEmpty() && replacing) {
+        if (!joining.isEmpty() && replacing) {
             return without(present, this.lostAt.keySet().iterator().next());
         }
         return (best < size) ? without(present, present.voters().lastEntry().getKey()) : null;
@@ -151,8 +151,8 @@ final class VoterSetPlanner {
                 : this.lostAt.keySet().iterator().next();
     }
 
-    private int countHere(VoterSet electorate) {
-        return electorate.voters().size() - electorate.count(this.lostAt);
+    private int countHere(VoterSet voterSet) {
+        return voterSet.voters().size() - voterSet.count(this.lostAt);
     }
 
     /**
@@ -184,9 +184,9 @@ final class VoterSetPlanner {
      * until all leases that a predecessor at its address may have confirmed have expired,
      * and a lease that needed its vote would expire in the meantime.
      */
-    private boolean isReady(List<MemberId> newcomers) {
-        Instant heard = this.firstSeenAt.getOrDefault(newcomers.getFirst(), this.member.now());
-        return !this.member.now().isBefore(heard.plus(this.times.reservationTimeout()));
+    private boolean isReady(List<MemberId> joining) {
+        Instant firstSeen = this.firstSeenAt.getOrDefault(joining.getFirst(), this.member.now());
+        return !this.member.now().isBefore(firstSeen.plus(this.times.reservationTimeout()));
     }
 
     private @Nullable VoterSet without(VoterSet present, String address) {

@@ -129,15 +129,15 @@ public final class MembershipHandshake {
      */
     public void receive(Message.Goodbye goodbye) {
         publishChanges();
-        boolean news = this.voting.isRequired() && !this.member.membership().saidGoodbye(goodbye.member());
+        boolean updates = this.voting.isRequired() && !this.member.membership().saidGoodbye(goodbye.member());
         this.member.membership().leave(goodbye.member(), this.member.now());
         publishChanges();
         this.member.membership()
             .staying()
             .stream()
             .findFirst()
-            .filter((eldest) -> news && !eldest.id().equals(this.member.self()))
-            .ifPresent((eldest) -> this.member.send(eldest.node(), goodbye));
+            .filter((oldest) -> updates && !oldest.id().equals(this.member.self()))
+            .ifPresent((oldest) -> this.member.send(oldest.node(), goodbye));
     }
 
     /**

@@ -66,7 +66,7 @@ public final class RegistryBroadcaster {
      * wait for gossip rounds.
      */
     private static List<Effect> toHolders(List<Member> others, List<Member> recipients, List<ChildRecord> rows) {
-        Set<MemberId> told = recipients.stream().map(Member::id).collect(Collectors.toSet());
+        Set<MemberId> notified = recipients.stream().map(Member::id).collect(Collectors.toSet());
         Map<MemberId, List<ChildRecord>> claimed = new HashMap<>();
         for (ChildRecord row : rows) {
             for (Claim claim : row.claims()) {
@@ -76,7 +76,7 @@ public final class RegistryBroadcaster {
         List<Effect> sends = new ArrayList<>();
         for (Member member : others) {
             List<ChildRecord> own = claimed.get(member.id());
-            if (own != null && !told.contains(member.id())) {
+            if (own != null && !notified.contains(member.id())) {
                 sends.addAll(GossipQueue.to(List.of(member), own));
             }
         }
@@ -84,9 +84,9 @@ public final class RegistryBroadcaster {
     }
 
     /** Schedule gossip rounds for new records that were received from other members. */
-    public void forward(List<ChildRecord> news) {
-        if (!news.isEmpty()) {
-            scheduleGossip(news, this.strategy.rounds(this.member.membership().members().size()));
+    public void forward(List<ChildRecord> updates) {
+        if (!updates.isEmpty()) {
+            scheduleGossip(updates, this.strategy.rounds(this.member.membership().members().size()));
         }
     }
 

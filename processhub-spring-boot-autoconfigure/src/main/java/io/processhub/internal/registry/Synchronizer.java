@@ -114,8 +114,8 @@ public final class Synchronizer {
      * covers the nodes that do not run the hub.
      */
     private Set<String> nodesWithoutMember() {
-        boolean eldest = this.member.isOldest();
-        return eldest ? this.member.membership().memberless(this.member.now()) : Set.of();
+        boolean oldest = this.member.isOldest();
+        return oldest ? this.member.membership().memberless(this.member.now()) : Set.of();
     }
 
     private Message digest(boolean answer) {

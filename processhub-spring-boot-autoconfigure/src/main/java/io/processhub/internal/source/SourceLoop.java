@@ -402,11 +402,11 @@ final class SourceLoop {
             .filter((error) -> !(error instanceof ChildError.AlreadyExists))
             .map(ChildError::message)
             .toList();
-        List<String> news = said.stream().filter((message) -> !this.failures.contains(message)).toList();
+        List<String> updates = said.stream().filter((message) -> !this.failures.contains(message)).toList();
         this.failures = said;
-        if (!news.isEmpty()) {
+        if (!updates.isEmpty()) {
             log.warn("Source {}: Failed to start, update or stop {} children: {}", this.name, said.size(),
-                    String.join("; ", news.subList(0, Math.min(3, news.size()))));
+                    String.join("; ", updates.subList(0, Math.min(3, updates.size()))));
         }
     }
 

@@ -198,13 +198,13 @@ public final class CheckpointWriter {
 
     private boolean shouldContinue() {
         BooleanSupplier asked;
-        Boolean goesOn;
+        Boolean continues;
         do {
             asked = this.allowed;
-            goesOn = shouldContinue(asked, asked.getAsBoolean());
+            continues = shouldContinue(asked, asked.getAsBoolean());
         }
-        while (goesOn == null);
-        return goesOn;
+        while (continues == null);
+        return continues;
     }
 
     /**

@@ -44,13 +44,13 @@ final class DeliveryQueue {
 
     /**
      * Create an empty queue.
-     * @param patience how long an unacknowledged delivery delays the next one
+     * @param timeout how long an unacknowledged delivery delays the next one
      * @param delivery starts a delivery; the result completes when it has arrived or
      * failed
      */
-    DeliveryQueue(String node, Duration patience, Function<List<Parcel>, CompletableFuture<?>> delivery) {
+    DeliveryQueue(String node, Duration timeout, Function<List<Parcel>, CompletableFuture<?>> delivery) {
         this.node = node;
-        this.timer = new DeliveryTimer(patience);
+        this.timer = new DeliveryTimer(timeout);
         this.delivery = delivery;
     }
 

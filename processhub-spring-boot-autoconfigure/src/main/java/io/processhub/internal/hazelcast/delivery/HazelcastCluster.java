@@ -198,8 +198,8 @@ public final class HazelcastCluster implements Cluster {
     private CompletableFuture<?> deliver(String node, boolean urgent, List<Parcel> parcels) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         invoke(node, new Delivery(this.hubId, urgent, parcels), answer);
-        answer.thenAccept((heard) -> {
-            if (!heard) {
+        answer.thenAccept((delivered) -> {
+            if (!delivered) {
                 absent(node);
                 undelivered(parcels);
             }
@@ -215,19 +215,20 @@ public final class HazelcastCluster implements Cluster {
             if (member == null) {
                 throw new IllegalStateException("Node " + node + " is not in the cluster");
             }
-            MemberNode.of(this.hazelcast).send(delivery, member, (heard, failure) -> complete(answer, heard, failure));
+            MemberNode.of(this.hazelcast)
+                .send(delivery, member, (delivered, failure) -> complete(answer, delivered, failure));
         }
         catch (RuntimeException ex) {
             answer.completeExceptionally(ex);
         }
     }
 
-    private static void complete(CompletableFuture<Boolean> answer, Boolean heard, @Nullable Throwable failure) {
+    private static void complete(CompletableFuture<Boolean> answer, Boolean delivered, @Nullable Throwable failure) {
         if (failure != null) {
             answer.completeExceptionally(failure);
         }
         else {
-            answer.complete(heard);
+            answer.complete(delivered);
         }
     }
 

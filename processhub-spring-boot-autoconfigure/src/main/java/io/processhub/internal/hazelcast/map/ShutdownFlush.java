@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 /**
  * Limits the time for persisting pending states when a member shuts down, which mainly
  * affects the last member. Hazelcast flushes on the shutdown thread and retries each
- * entry several times, without a time limit. This class applies one timeout to all writes
+ * entry several times, without a timeout. This class applies one timeout to all writes
  * while the store accepts none. The remaining states are then dropped, and their number
  * is logged.
  */
