@@ -80,7 +80,7 @@ public interface DistributionStrategy {
                 refusals.put(spec.key(), "no member has the labels " + placement.labels());
             }
             else if (!placement.members().isEmpty()) {
-                refusals.put(spec.key(), "bound to " + placement.members()
+                refusals.put(spec.key(), "the child is bound to " + placement.members()
                         + ", which the distribution strategy does not support (expected: the guided strategy)");
             }
         }

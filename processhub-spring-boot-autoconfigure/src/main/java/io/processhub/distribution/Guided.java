@@ -55,7 +55,8 @@ public final class Guided implements DistributionStrategy {
         boolean mapped = specs.stream().anyMatch((spec) -> !spec.placement().members().isEmpty());
         for (ChildSpec spec : specs) {
             String refusal = mapped ? refusal(spec, context)
-                    : "no mapping (expected: member names, set with StartOptions.mapping or ChildSpec.boundTo)";
+                    : "the child has no mapping (expected: member names, set with StartOptions.mapping or "
+                            + "ChildSpec.boundTo)";
             if (refusal != null) {
                 refusals.put(spec.key(), refusal);
             }
@@ -67,19 +68,21 @@ public final class Guided implements DistributionStrategy {
         List<String> named = spec.placement().members();
         List<String> here = context.members().stream().map(Member::name).toList();
         if (named.isEmpty()) {
-            return "missing from the mapping, which covers only other children of this request";
+            return "the child is missing from the mapping, which covers only other children of this request";
         }
         if (named.size() != context.copies()) {
-            return "mapped to " + named + " (expected: one member per replica, " + context.copies() + " in total)";
+            return "the child is mapped to " + named + " (expected: one member per replica, " + context.copies()
+                    + " in total)";
         }
         if (!here.containsAll(named)) {
-            return "mapped to " + named + " (expected: members among " + here + ")";
+            return "the child is mapped to " + named + " (expected: members among " + here + ")";
         }
         boolean admitted = context.members()
             .stream()
             .allMatch((member) -> !named.contains(member.name()) || spec.placement().admits(member));
         return admitted ? null
-                : "mapped to " + named + " (expected: members with the labels " + spec.placement().labels() + ")";
+                : "the child is mapped to " + named + " (expected: members with the labels " + spec.placement().labels()
+                        + ")";
     }
 
 }

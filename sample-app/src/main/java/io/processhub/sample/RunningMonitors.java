@@ -56,8 +56,8 @@ public final class RunningMonitors {
     private void store(FencedResults results, ChildKey monitor, long epoch, CallResult result) {
         try {
             if (!results.store(monitor, epoch, result)) {
-                log.info("The database rejected a result of monitor {} (epoch {}) because it has a newer epoch.",
-                        monitor, epoch);
+                log.info("The database rejected a result of monitor {} (epoch {}) because a newer instance of the "
+                        + "monitor has already stored a result.", monitor, epoch);
             }
             if (this.failing.compareAndSet(true, false)) {
                 log.info("Results are being stored in the database again.");

@@ -72,7 +72,7 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void malformedLineOfCsvIsNamedAndNothingIsStarted() {
         String file = "id,url,interval\n" + lines(2, 16) + "m17;http://a.example;1s\n" + lines(18, 20);
-        problem(this.api.postCsv(file), 400, "line 17: 1 fields, the first is 'm17;http://a.example;1s'");
+        problem(this.api.postCsv(file), 400, "line 17: the row has 1 fields, the first is 'm17;http://a.example;1s'");
         assertThat(ids()).isEmpty();
     }
 
@@ -88,7 +88,7 @@ class StartingMonitorsTest extends OneMemberTest {
     void invalidJsonIsRejectedAndNothingIsStarted() {
         problem(this.api.postJson("[" + json("a", "1s") + "," + json("b", "-1s") + "]"), 400,
                 "monitor 2: interval: -1s (expected: from 100ms to 1d)");
-        problem(this.api.postJson("[]"), 400, "no monitors (expected: an object");
+        problem(this.api.postJson("[]"), 400, "the request contains no monitors (expected: an object");
         problem(this.api.postJson("[null]"), 400, "monitor 1: null");
         problem(this.api.postJson(json("x".repeat(10_000), "1s")), 400, "monitor 1: id: xxx");
         problem(this.api.postJson(json(" ", "1s")), 400, "monitor 1: id: blank");

@@ -37,7 +37,8 @@ final class ApplicationName {
             if (type != null) {
                 String name = ClassUtils.getUserClass(type).getName();
                 log.info(
-                        "spring.application.name is not set, so the class name {} identifies the members of this application.",
+                        "spring.application.name is not set, so the class name {} is used as the application name. "
+                                + "Set the property so that members still find each other if the class is renamed.",
                         name);
                 return name;
             }

@@ -59,7 +59,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
             requireTables(tables, database);
         }
         catch (UnsupportedDatabaseException ex) {
-            throw new HubStartException(PREFIX + ".store is jdbc: " + ex.getMessage() + ".",
+            throw new HubStartException(PREFIX + ".store is jdbc, but " + ex.getMessage() + ".",
                     "Point the DataSource at a supported database, or set " + PREFIX + ".store to none.", ex);
         }
         catch (PermissionDeniedDataAccessException ex) {

@@ -17,7 +17,8 @@ final class HazelcastInitializer implements BeanFactoryPostProcessor {
         if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(SpringProperties.getProperty(checkpoint))) {
             throw new HubStartException(checkpoint
                     + " is set, but ProcessHub does not support checkpoint and restore (CRaC): the member"
-                    + " would join the cluster before the checkpoint, and every restored copy would have its identity.",
+                    + " would join the cluster before the checkpoint, and all JVMs restored from that checkpoint "
+                    + "would share one member ID.",
                     "Remove " + checkpoint + ". To start faster, create an AOT cache in a training run with -D"
                             + DefaultLifecycleProcessor.EXIT_PROPERTY_NAME + "=onRefresh.",
                     null);

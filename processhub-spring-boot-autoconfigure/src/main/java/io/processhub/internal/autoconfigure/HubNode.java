@@ -103,8 +103,8 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     void requireSecret() {
         if (!ClusterSecret.isIn(this.hazelcast.getConfig())) {
             throw unsuitable(
-                    List.of("Members can join it without processhub.cluster.secret: pass its configuration through"
-                            + " io.processhub.hazelcast.ClusterSecret.addTo before creating the instance."));
+                    List.of("Members can join the instance without processhub.cluster.secret: pass its configuration "
+                            + "through io.processhub.hazelcast.ClusterSecret.addTo before creating the instance."));
         }
     }
 
@@ -137,7 +137,7 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
 
     private static List<String> missingFrom(HazelcastInstance hazelcast) {
         return isMember(hazelcast) ? HazelcastRequirements.missingFrom(hazelcast)
-                : List.of("It is a client, but children can run only on members.");
+                : List.of("The instance is a client, but children can run only on members.");
     }
 
 }

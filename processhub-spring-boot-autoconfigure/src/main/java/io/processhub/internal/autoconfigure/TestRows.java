@@ -101,7 +101,8 @@ public final class TestRows implements DisposableBean {
             this.cleanups.forEach(Runnable::run);
         }
         catch (RuntimeException ex) {
-            log.warn("Failed to delete the rows of a test. They are unused, and their hub_id ends with '{}': {}",
+            log.warn("Failed to delete this test's rows from the ProcessHub tables. Other tests are not affected. To "
+                    + "free the space, delete the rows whose hub_id ends with '{}'. Cause: {}",
                     this.suffix, ex.toString());
         }
     }

@@ -60,8 +60,8 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
         catch (SQLException | RuntimeException ex) {
             log.debug("Failed to open a connection outside the pool", ex);
         }
-        log.info("The database arbiter keeps one connection of the application's DataSource ({}).",
-                application.getClass().getName());
+        log.info("The database arbiter keeps one connection of the application's DataSource ({}) open. Allow for that "
+                + "connection when sizing the pool.", application.getClass().getName());
         return application;
     }
 
@@ -119,7 +119,8 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        throw new SQLFeatureNotSupportedException("The credentials are those of the pool");
+        throw new SQLFeatureNotSupportedException("This DataSource supports only the user name and password that are "
+                + "configured for the pool");
     }
 
 }

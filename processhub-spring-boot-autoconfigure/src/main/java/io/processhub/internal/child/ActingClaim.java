@@ -222,7 +222,7 @@ final class ActingClaim {
         }
         catch (RuntimeException | Error ex) {
             if (isLatest(claim)) {
-                log.warn("Child {} could not be promoted to the active replica with its state; restarting it.",
+                log.warn("Child {} could not be promoted to the active replica with its state; restarting the child.",
                         this.spec.key(), ex);
                 this.executionState.fence();
                 this.executionState.stop();

@@ -173,8 +173,8 @@ public final class ChildState {
         }
         if (opened.epoch() != this.claim.epoch() || opened.startId() != this.claim.startId()) {
             onSuperseded(opened.epoch());
-            throw new ChildStateException(this.claim.key(), "owned by another claim with epoch " + opened.epoch(),
-                    null);
+            throw new ChildStateException(this.claim.key(), "the state is owned by another claim with epoch "
+                    + opened.epoch(), null);
         }
         return opened;
     }
@@ -222,7 +222,7 @@ public final class ChildState {
         }
         if (used == null) {
             throw new ChildStateException(this.claim.key(),
-                    "cannot be saved (expected: a child that implements " + Handover.class.getName() + ")", null);
+                    "cannot be saved, because the child does not implement " + Handover.class.getName(), null);
         }
         byte[] bytes = write(used.bean(), state);
         // Nothing is written without a valid lease. Queue the checkpoint anyway unless a
@@ -293,9 +293,8 @@ public final class ChildState {
 
     private ChildStateException unsupported(Class<?> contract) {
         return new ChildStateException(this.claim.key(),
-                "cannot be changed (expected: the only active replica of a child that implements " + contract.getName()
-                        + ")",
-                null);
+                "cannot be changed unless this instance is the only active replica and implements "
+                        + contract.getName(), null);
     }
 
     /**
@@ -356,7 +355,8 @@ public final class ChildState {
         export();
         ConfirmedWrites used = this.writes;
         if (used != null && !used.lane().awaitWritten(this.checkpoints.entities().saveTimeout())) {
-            throw new ChildStateException(this.claim.key(), "was not written within processhub.save-timeout", null);
+            throw new ChildStateException(this.claim.key(), "the write did not complete within processhub.save-timeout",
+                    null);
         }
     }
 
@@ -501,7 +501,8 @@ public final class ChildState {
     void merge(byte[] theirs) {
         Binding used = this.binding;
         if (used == null) {
-            throw new ChildStateException(this.claim.key(), "this instance has no state to merge into", null);
+            throw new ChildStateException(this.claim.key(), "the state of a duplicate instance cannot be merged and "
+                    + "is discarded, because this instance holds no state", null);
         }
         checkpoint(used.bean().merge(theirs));
         log.info("Child {} merged the state of its stopped duplicate instance.", this.claim.key());

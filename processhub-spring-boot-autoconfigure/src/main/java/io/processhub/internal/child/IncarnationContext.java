@@ -166,7 +166,7 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
     private void changeAlarm(@Nullable Instant time) {
         if (!this.hasAlarms) {
             throw new ChildStateException(key(),
-                    "cannot have an alarm (expected: a child that implements " + AlarmListener.class.getName() + ")",
+                    "an alarm cannot be set, because the child does not implement " + AlarmListener.class.getName(),
                     null);
         }
         confirmUnlessInCall(this.acting.state().stage((journal) -> journal.setAlarm(time)));

@@ -55,7 +55,7 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
     @Override
     public void completed(ChildKey key, long number, CallResult outcome) {
         CallFailures.log(key, this.operation,
-                new IllegalStateException("Skipped, because the child's mailbox is full."));
+                new IllegalStateException("The task was skipped, because the child's mailbox is full."));
         drop();
     }
 

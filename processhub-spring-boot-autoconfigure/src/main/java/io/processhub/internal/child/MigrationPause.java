@@ -113,7 +113,7 @@ final class MigrationPause {
 
     private boolean handOverOrResume(Effect.FreezeChild freeze, String problem) {
         if (this.host.checkpoints().handover().onFailure() == HandoverSettings.OnFailure.MOVE_WITHOUT_STATE) {
-            log.warn("Failed to hand over the state of child {}; moving it with its last checkpoint, if any"
+            log.warn("Failed to hand over the state of child {}; moving the child with its last checkpoint, if any"
                     + " (processhub.migration.hot-swap.on-handover-failure): {}", freeze.key(), problem);
             publishOutcome(ProcessHubEvent.HandoverOutcome.WITHOUT_STATE, 0, problem);
             return false;
@@ -121,7 +121,7 @@ final class MigrationPause {
         if (!this.executionState.resume()) {
             return false;
         }
-        log.warn("Failed to hand over the state of child {}; it stays on this member"
+        log.warn("Failed to hand over the state of child {}; the child stays on this member"
                 + " (processhub.migration.hot-swap.on-handover-failure): {}", freeze.key(), problem);
         publishOutcome(ProcessHubEvent.HandoverOutcome.REFUSED, 0, problem);
         reject(freeze, false, problem);

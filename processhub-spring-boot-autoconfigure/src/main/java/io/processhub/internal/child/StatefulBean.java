@@ -79,9 +79,8 @@ final class StatefulBean {
                 throw new ChildStateException(this.key,
                         "the checkpoint cannot be read as " + this.type.state().getTypeName() + ": "
                                 + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
-                                + "; it is retained until the child's class can read it, beginsWithout returns true,"
-                                + " or the child is stopped and started again",
-                        ex);
+                                + "; the checkpoint is retained until the child's class can read it, beginsWithout "
+                                + "returns true, or the child is stopped and started again", ex);
             }
             log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}",
                     this.key, ex.getMessage());

@@ -351,8 +351,9 @@ final class Quarantine {
         }
         this.onTrial.forEach(this::extendTurn);
         this.member
-            .warn(("Starting a trial of %d suspect(s), beginning with child %s, because members were lost right after "
-                    + "taking them over. %d more wait for their turn (processhub.restart.crash-window).")
+            .warn(("Starting a trial of %d suspect(s), beginning with child %s. These children may crash their "
+                    + "member: members were lost right after taking them over. %d more suspect(s) wait for a trial "
+                    + "(processhub.restart.crash-window).")
                 .formatted(this.onTrial.size(), this.onTrial.getFirst().key(),
                         this.queue.size() - this.onTrial.size()));
         String mark = (this.onTrial.size() == 1) ? QuarantineMark.ON_TRIAL.text(this.member.self()) : null;

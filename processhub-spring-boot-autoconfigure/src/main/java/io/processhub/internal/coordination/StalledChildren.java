@@ -183,7 +183,8 @@ final class StalledChildren {
         MemberId holder = (step == StallStep.GRANT) ? this.quorum.table().holderOf(keys.getFirst()) : null;
         String reserved = (holder == null || holder.equals(this.member.self())) ? ""
                 : " The voters reserve " + keys.getFirst() + " for member " + holder + ".";
-        this.member.warn("Stalled for more than %d s at step '%s', waiting for %s: %d %s%s.%s %s".formatted(
+        this.member.warn(("Children have been stalled for more than %d s at step '%s', waiting for %s."
+                + " Affected children: %d %s%s.%s %s").formatted(
                 THRESHOLD.toSeconds(), step.id(), step.description(), keys.size(),
                 keys.subList(0, Math.min(keys.size(), MAX_NAMED)), (keys.size() > MAX_NAMED) ? " and more" : "",
                 reserved, (step == StallStep.START || step == StallStep.STOP) ? "Their stacks are logged separately."

@@ -106,7 +106,7 @@ final class StrategyCalls {
      * Return the error for a child whose owner is unknown because the strategy failed.
      */
     static ChildError unknownOwner(ChildKey key) {
-        return new ChildError.Refused(key, "the distribution strategy failed, so it has no owner; see the log");
+        return new ChildError.Refused(key, "the distribution strategy failed, so the child has no owner; see the log");
     }
 
     private DistributionContext placements(List<Member> members) {

@@ -61,7 +61,8 @@ final class EventQueue implements AutoCloseable {
         }
         long missed = (this.dropped.get() > 0) ? this.dropped.getAndSet(0) : 0;
         if (missed > 0) {
-            log.warn("The {} have missed {} events", this.name, missed);
+            log.warn("The {} have missed {} events because their queue was full. New events are being queued again.",
+                    this.name, missed);
         }
     }
 

@@ -74,12 +74,11 @@ public final class HazelcastMember {
 
     private static HubStartException joinFailure(IllegalStateException cause) {
         return new HubStartException(
-                "This member failed to join the cluster. It runs Hazelcast " + HazelcastInternals.version() + ": "
-                        + cause.getMessage() + ".",
+                "This member failed to join the cluster. It runs Hazelcast " + HazelcastInternals.version()
+                        + ". Cause: " + cause.getMessage() + ".",
                 "Use the same major and minor version of Hazelcast on all members. Spring Boot chooses the version unless"
-                        + " the build overrides it, and changing it requires a stop of all members. For other causes, see the"
-                        + " com.hazelcast log messages above.",
-                cause);
+                        + " the build overrides it, and changing the version requires a stop of all members. For "
+                        + "other causes, see the com.hazelcast log messages above.", cause);
     }
 
     /**

@@ -45,12 +45,12 @@ public final class HazelcastRequirements {
         if (!(config.getSerializationConfig()
             .getDataSerializableFactories()
             .get(WireType.FACTORY_ID) instanceof WireFactory)) {
-            missing.add("It cannot deserialize hub data: ProcessHub's serialization factory is not registered with ID "
-                    + WireType.FACTORY_ID + ".");
+            missing.add("The instance cannot deserialize hub data: ProcessHub's serialization factory is not "
+                    + "registered with ID " + WireType.FACTORY_ID + ".");
         }
         if (shutdownHookEnabled(config)) {
-            missing.add("Its shutdown hook would stop it before the hub has handed over its children: set the property "
-                    + SHUTDOWN_HOOK + " to false.");
+            missing.add("Its shutdown hook would stop the instance before the hub has handed over its children: set "
+                    + "the property " + SHUTDOWN_HOOK + " to false.");
         }
         registryMap(config.findMapConfig(HazelcastConfigs.registryName("any")), missing);
         stateMap(config.findMapConfig(HazelcastConfigs.statesName("any")), missing);

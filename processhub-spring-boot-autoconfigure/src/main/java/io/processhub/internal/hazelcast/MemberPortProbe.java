@@ -103,7 +103,7 @@ final class MemberPortProbe extends MembershipAdapter {
         if (who == ProbeResult.STRANGER || probe(address, CONNECT_MILLIS, this.responseMillis) != ProbeResult.MEMBER) {
             log.warn(
                     "No member responds on port {} of {}. The port belongs to another program or to a paused member, or"
-                            + " the machine is unreachable. Continuing without it.",
+                            + " the machine is unreachable. Continuing without that address.",
                     address.getPort(), address.getHost());
         }
     }

@@ -47,7 +47,7 @@ final class PeerMonitor extends MembershipAdapter implements Supplier<List<Strin
                             + " expected for the first member to start; otherwise check processhub.cluster.join, DNS, the"
                             + " firewall, and that all members have the same cluster name and secret.{}",
                     ListedMembers.format(node.address().getHost(), node.address().getPort()), this.peers,
-                    isOnLoopback(node) ? " It listens on loopback, which other machines cannot reach:"
+                    isOnLoopback(node) ? " This member listens on loopback, which other machines cannot reach:"
                             + " see processhub.cluster.bind-address." : "");
         }
     }

@@ -116,7 +116,7 @@ final class Drain {
             log.info("Hub {}: Drained this member; {}", this.hubId, describePlacement());
         }
         else {
-            log.warn("Hub {}: Drained this member; {}. It cannot leave until these children have stopped: {}",
+            log.warn("Hub {}: Drained this member; {}. The member cannot leave until these children have stopped: {}",
                     this.hubId, describePlacement(), named(left));
         }
     }

@@ -46,7 +46,7 @@ public final class JsonStateSerializer implements StateSerializer {
     public Object deserialize(byte[] bytes, Type type) throws IOException {
         Object state = this.json.read(bytes, type);
         if (state == null) {
-            throw new IOException("null (expected: " + type.getTypeName() + ")");
+            throw new IOException("The stored JSON is null instead of an instance of " + type.getTypeName());
         }
         return state;
     }

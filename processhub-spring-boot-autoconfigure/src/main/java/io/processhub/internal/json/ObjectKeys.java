@@ -151,7 +151,8 @@ final class ObjectKeys extends SimpleModule {
             KeyDeserializer ofText = JDKKeyDeserializers.findStringBasedKeyDeserializer(context, this.type);
             return (ofText != null) ? ofText.deserializeKey(key, context) : context.handleWeirdKey(
                     this.type.getRawClass(), key,
-                    "its class has no constructor that accepts this string (expected: a String constructor, or @JsonKey)");
+                    "the key's class has no constructor that accepts this string (expected: a String constructor, or "
+                            + "@JsonKey)");
         }
 
     }

@@ -142,7 +142,8 @@ public final class ValueJson {
         int size = isSmall ? 0 : json.getBytes(StandardCharsets.UTF_8).length;
         if (size > this.maxSize) {
             throw new StreamConstraintsException(
-                    size + " bytes (expected: at most " + this.maxSize + ", which is processhub.max-message-size)");
+                    "the JSON is too large: " + size + " bytes (expected: at most " + this.maxSize
+                            + ", which is processhub.max-message-size)");
         }
         return json;
     }

@@ -16,7 +16,7 @@ public record SharedSettings(Map<String, String> values, Function<Map<String, St
 
     /** The settings of a member that reports none. */
     public static final SharedSettings NONE = new SharedSettings(Map.of(), (values) -> {
-        throw new IllegalArgumentException("settings: " + values + " (expected: none)");
+        throw new IllegalArgumentException("this member has no shared settings, so it cannot apply " + values);
     });
 
     public SharedSettings {

@@ -247,11 +247,11 @@ final class Arbitration implements VoterSetManager {
     private void warnUnreachableVoters(VoterSet voterSet) {
         if (!this.warned && isOver(this.outsideSince, WARNING_DELAY)) {
             this.warned = true;
-            this.member.warn("None of the voters in the arbiter's record for this hub is reachable: "
+            this.member.warn("This member cannot reach any voter that the arbiter database lists: "
                     + LiveVoterSelector.voters(voterSet).keySet()
                     + ". If they are running, check the network and whether another cluster shares the database."
-                    + " Children will start on this member once those voters have not contacted the arbiter for "
-                    + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
+                    + " Children will start on this member after those voters have been out of contact with the "
+                    + "database for " + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
                     + " or after resetClusterSize is called.");
         }
     }

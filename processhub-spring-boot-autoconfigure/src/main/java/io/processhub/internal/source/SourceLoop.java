@@ -148,8 +148,8 @@ final class SourceLoop {
 
     /** Return what currently keeps the result of the source from being applied. */
     Optional<String> problem() {
-        return Optional.ofNullable(this.blocked ? "It has not returned for more than " + blockedAfter().toSeconds()
-                + " s, at " + Arrays.toString(this.thread.getStackTrace()) : this.problem);
+        return Optional.ofNullable(this.blocked ? "The source has not returned for more than "
+                + blockedAfter().toSeconds() + " s, at " + Arrays.toString(this.thread.getStackTrace()) : this.problem);
     }
 
     private void run() {
@@ -200,7 +200,7 @@ final class SourceLoop {
         catch (RuntimeException | Error ex) {
             log.error("Failed to process source {}. Its children keep running until a later poll succeeds.", this.name,
                     ex);
-            this.problem = "It failed: " + ex;
+            this.problem = "Processing the source failed: " + ex;
             return new Outcome(true, ex.toString());
         }
     }
@@ -248,8 +248,8 @@ final class SourceLoop {
                 stack.setStackTrace(reader.getStackTrace());
                 this.blocked = true;
                 log.warn(
-                        "Source {} has not returned for {} s. Its children stay as they are until it returns; "
-                                + "other sources are not affected. Give its query a timeout.",
+                        "Source {} has not returned for {} s. Its children stay as they are until the poll returns; "
+                                + "other sources are not affected. Give the source's query a timeout.",
                         this.name, blockedAfter().toSeconds(), stack);
                 returned.await();
             }
@@ -354,7 +354,7 @@ final class SourceLoop {
 
     /** Report a failed poll or withheld stops, when the problem begins or changes. */
     private void reportProblem(int all, int missing, String reason, @Nullable Throwable failure) {
-        this.problem = (failure != null) ? "It failed: " + failure
+        this.problem = (failure != null) ? "The poll failed: " + failure
                 : missing + " children are not stopped yet: " + reason;
         String said = missing + ": " + ((failure != null) ? failure.getClass() : reason.replaceAll("\\d+", ""));
         if (!said.equals(this.reported)) {

@@ -71,7 +71,7 @@ public final class StateCodec {
      */
     public byte[] write(ChildKey key, @Nullable Object state, Type type) {
         if (state == null) {
-            throw new ChildStateException(key, "null (expected: a state)", null);
+            throw new ChildStateException(key, "the state is null and cannot be saved", null);
         }
         byte[] bytes = writeUnverified(key, state, type);
         Kind kind = new Kind(type, state.getClass());
@@ -90,8 +90,8 @@ public final class StateCodec {
     public byte[] writeUnverified(ChildKey key, Object state, Type type) {
         byte[] bytes = serialize(key, state, type);
         if (bytes.length > this.maxSize) {
-            throw new ChildStateException(key, bytes.length + " bytes (expected: at most " + this.maxSize
-                    + ", which is processhub.max-state-size)", null);
+            throw new ChildStateException(key, "the serialized state is too large: " + bytes.length
+                    + " bytes (expected: at most " + this.maxSize + ", which is processhub.max-state-size)", null);
         }
         return bytes;
     }

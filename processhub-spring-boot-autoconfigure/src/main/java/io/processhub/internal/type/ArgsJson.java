@@ -33,7 +33,8 @@ public record ArgsJson(ValueJson json) {
             return encodeNothing(raw);
         }
         if (raw == Void.class) {
-            throw new ChildTypes.InvalidArgsException(ArgsError.shortened(args) + " (expected: none)");
+            throw new ChildTypes.InvalidArgsException("the child type takes no arguments, but received "
+                    + ArgsError.shortened(args));
         }
         boolean typed = raw.isInstance(args) && raw != Object.class;
         String json = (args instanceof Json text) ? text.text() : write(args, typed ? type : Object.class);
@@ -52,7 +53,8 @@ public record ArgsJson(ValueJson json) {
 
     private static Json encodeNothing(Class<?> type) {
         if (type.isRecord()) {
-            throw new ChildTypes.InvalidArgsException("none (expected: " + ArgsError.expected(type) + ")");
+            throw new ChildTypes.InvalidArgsException("no arguments were given (expected: " + ArgsError.expected(type)
+                    + ")");
         }
         return Json.NULL;
     }

@@ -135,8 +135,8 @@ public final class ChildClient implements InvocationHandler {
         }
 
         static String unsupportedReturnTypeMessage(Method method) {
-            return "return type of " + method + " (expected: a value, void, CompletableFuture, CompletionStage or"
-                    + " Future, or a reactive type if Reactor is on the class path)";
+            return "return type of " + method + " is not supported (expected: a value, void, CompletableFuture, "
+                    + "CompletionStage or Future, or a reactive type if Reactor is on the class path)";
         }
 
         /** Return whether the method's return type is supported for remote calls. */

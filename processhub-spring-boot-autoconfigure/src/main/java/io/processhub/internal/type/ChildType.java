@@ -56,7 +56,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                             + ChildProcess.class.getSimpleName() + ".",
                     "Implement " + ChildProcess.class.getName()
                             + "<A>, where A is a record with its arguments, or Void if it takes none."
-                            + " If it only handles calls, implement an interface that declares them.");
+                            + " If the child only handles calls, implement an interface that declares them.");
         }
         if (!beans.isPrototype(beanName)) {
             throw new HubStartException(

@@ -135,8 +135,8 @@ public final class SpringChildTypes
             annotated(context.getBeanFactory(), (name, annotation, type) -> {
                 if (!this.types.containsKey(annotation.value())) {
                     log.warn("Children of type '{}' cannot start: {} (bean '{}') is defined in a child context of the"
-                            + " hub's application context. Define it in the hub's context, or run the hub in the child context",
-                            annotation.value(), type.getName(), name);
+                            + " hub's application context. Define the bean in the hub's context, or run the hub in "
+                            + "the child context", annotation.value(), type.getName(), name);
                 }
             });
         }

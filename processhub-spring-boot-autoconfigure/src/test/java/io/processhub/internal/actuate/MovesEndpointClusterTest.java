@@ -120,7 +120,7 @@ class MovesEndpointClusterTest {
         await().until(() -> WebMember.Stubborn.RUNNING.contains("deaf"));
         others.getFirst().post("/processhub/default/drain", "{\"member\": \"" + leaving.id() + "\"}");
         await().atMost(Duration.ofSeconds(30))
-            .until(() -> output.getOut().contains("It cannot leave until these children have stopped"));
+            .until(() -> output.getOut().contains("The member cannot leave until these children have stopped"));
         assertThat(output).contains("have stopped: [deaf]");
         await().untilAsserted(() -> {
             assertThat(others).allSatisfy((member) -> {

@@ -50,7 +50,7 @@ class MessageSizeClusterTest {
         for (TestMember member : cluster.members()) {
             EchoApi echo = member.hub().client(EchoApi.class, "echo");
             assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.count(List.of(LARGE)))
-                .withMessage("child 'echo': the arguments cannot be sent as JSON: 3006" + LIMIT)
+                .withMessage("child 'echo': the arguments cannot be sent as JSON: the JSON is too large: 3006" + LIMIT)
                 .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(ChildCallException.Reason.NOT_SERIALIZABLE));
             assertThat(echo.count(List.of("small"))).isEqualTo(1);
         }
@@ -67,7 +67,7 @@ class MessageSizeClusterTest {
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.length(LARGE))
             .withMessageContaining("3004" + LIMIT);
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> echo.text(3_000))
-            .withMessage("child 'echo': the reply cannot be sent as JSON: 3002" + LIMIT);
+            .withMessage("child 'echo': the reply cannot be sent as JSON: the JSON is too large: 3002" + LIMIT);
         assertThat(echo.text(3)).isEqualTo("xxx");
     }
 

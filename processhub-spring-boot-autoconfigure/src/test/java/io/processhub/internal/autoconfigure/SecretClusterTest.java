@@ -111,7 +111,7 @@ class SecretClusterTest {
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
                 .isInstanceOf(HubStartException.class)
-                .hasMessageContaining("can join it without processhub.cluster.secret"));
+                .hasMessageContaining("can join the instance without processhub.cluster.secret"));
     }
 
     private static ApplicationContextRunner runner(String setting) {

@@ -33,7 +33,7 @@ class StalledChildrenTest {
         return one.take(Effect.LogWarning.class)
             .stream()
             .map(Effect.LogWarning::what)
-            .filter((line) -> line.startsWith("Stalled"))
+            .filter((line) -> line.startsWith("Children have been stalled"))
             .toList();
     }
 

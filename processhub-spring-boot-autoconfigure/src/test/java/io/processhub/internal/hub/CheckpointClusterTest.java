@@ -230,7 +230,8 @@ class CheckpointClusterTest {
         TestMember member = join();
         TallyApi tally = startAndCheckpointOne(member, "a");
         assertThat(tally.checkpointLarge(2_000_000)).matches(
-                "state of child 'a': 20000\\d\\d bytes \\(expected: at most 1048576, which is processhub.max-state-size\\)");
+                "state of child 'a': the serialized state is too large: 20000\\d\\d bytes"
+                            + " \\(expected: at most 1048576, which is processhub.max-state-size\\)");
         assertThat(tally.checkpointUnserializable()).startsWith("state of child 'a': " + Tally.Count.class.getName())
             .contains("cannot be serialized", "nobody may read this");
         failAll(member);
@@ -252,7 +253,7 @@ class CheckpointClusterTest {
         }));
         member.template.start(ChildSpec.of("a", "stateless", null)).get(30, TimeUnit.SECONDS).orThrow();
         assertThat(heard.get(30, TimeUnit.SECONDS)).isEqualTo(
-                "state of child 'a': cannot be saved (expected: a child that implements io.processhub.Handover)");
+                "state of child 'a': cannot be saved, because the child does not implement io.processhub.Handover");
         assertThat(member.instance.getMap(HazelcastConfigs.statesName("test")).isEmpty()).isTrue();
     }
 

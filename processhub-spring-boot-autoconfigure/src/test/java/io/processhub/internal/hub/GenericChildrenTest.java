@@ -97,14 +97,14 @@ class GenericChildrenTest {
     @Test
     void interfaceWithOnlyStreamMethodIsRejected() {
         assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> this.child.client(Feed.class))
-            .withMessageContaining("Feed.feed() (expected: a value, void, CompletableFuture");
+            .withMessageContaining("Feed.feed() is not supported (expected: a value, void, CompletableFuture");
     }
 
     @Test
     void onlyTheMethodThatCannotBeCalledFailsIfThereAreOthers() {
         Repo<Mail, UUID> repo = this.mails;
         assertThatExceptionOfType(UnsupportedOperationException.class).isThrownBy(repo::stream)
-            .withMessageContaining("Repo.stream() (expected: a value, void, CompletableFuture");
+            .withMessageContaining("Repo.stream() is not supported (expected: a value, void, CompletableFuture");
     }
 
     @Test

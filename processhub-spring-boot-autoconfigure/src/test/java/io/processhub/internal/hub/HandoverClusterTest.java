@@ -173,7 +173,7 @@ class HandoverClusterTest {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).contains(expected(how));
             assertThat(output).contains("Failed to hand over the state of child " + event.key()
-                    + "; it stays on this member (processhub.migration.hot-swap.on-handover-failure): "
+                    + "; the child stays on this member (processhub.migration.hot-swap.on-handover-failure): "
                     + LogText.inLine(String.valueOf(event.reason())));
         });
         await().atMost(SOON)
@@ -203,7 +203,7 @@ class HandoverClusterTest {
             case BLOCKS -> "exportState did not return within 300 ms";
             case IS_TOO_LARGE -> "bytes (expected: at most 1048576, which is processhub.max-state-size)";
             case IS_UNSERIALIZABLE -> "cannot be serialized";
-            case IS_NULL -> "null (expected: a state)";
+            case IS_NULL -> "the state is null and cannot be saved";
             case WORKS -> throw new IllegalArgumentException();
         };
     }

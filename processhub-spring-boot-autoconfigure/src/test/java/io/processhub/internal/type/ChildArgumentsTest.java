@@ -65,7 +65,7 @@ class ChildArgumentsTest {
         assertThat(types.create(ChildSpec.of("a", "idle", none)).args()).isNull();
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "idle", Map.of("x", 1))))
-            .withMessage("{x=1} (expected: none)");
+            .withMessage("the child type takes no arguments, but received {x=1}");
     }
 
     @ParameterizedTest
@@ -81,7 +81,7 @@ class ChildArgumentsTest {
                     {"symbol": "A", "poll": "-1s"}                      | poll: PT-1S (expected: more than 0)
                     [1, 2]                                              | [1,2] (expected: an object with symbol, poll, side, at, levels)
                     "text"                                              | "text" (expected: an object with symbol, poll, side, at, levels)
-                    null                                                | none (expected: an object with symbol, poll, side, at, levels)
+                    null                                                | no arguments were given (expected: an object with symbol, poll, side, at, levels)
                     {"symbol":                                          | {"symbol": (expected: JSON; Unexpected end-of-input within/between Object entries)
                     """)
     void invalidArgumentsAreRejectedWithPropertyName(String json, String message) {

@@ -64,7 +64,7 @@ class SpringChildTypesTest {
         assertThat(types.hasState("level")).as("a lambda's type may have state").isTrue();
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "nothing", 1)))
-            .withMessage("1 (expected: none)");
+            .withMessage("the child type takes no arguments, but received 1");
     }
 
     @Test

@@ -62,12 +62,12 @@ public final class MonitorBatch {
         List<String> fields = row.fields();
         int columns = table.columns().size();
         if (fields.stream().skip(columns).anyMatch((field) -> !field.isEmpty())) {
-            throw new InvalidInputException(fields.size() + " fields, the first is '" + fields.getFirst()
-                    + "' (expected: " + columns + "; quote any field that contains a separator)");
+            throw new InvalidInputException("the row has " + fields.size() + " fields, the first is '"
+                    + fields.getFirst() + "' (expected: " + columns + "; quote any field that contains a separator)");
         }
         if (fields.size() < COLUMNS.size()) {
-            throw new InvalidInputException(fields.size() + " fields, the first is '" + fields.getFirst()
-                    + "' (expected: " + columns + ", " + String.join(",", table.columns()) + ")");
+            throw new InvalidInputException("the row has " + fields.size() + " fields, the first is '"
+                    + fields.getFirst() + "' (expected: " + columns + ", " + String.join(",", table.columns()) + ")");
         }
         List<@Nullable String> tags = new ArrayList<>();
         Collections.addAll(tags, StringUtils.tokenizeToStringArray(table.field(row, "tags"), ",; "));
@@ -98,7 +98,7 @@ public final class MonitorBatch {
                     named + ((wrong > MAX_REPORTED_ERRORS) ? "\nand " + (wrong - MAX_REPORTED_ERRORS) + " more" : ""));
         }
         if (this.specs.isEmpty()) {
-            throw new InvalidInputException("no monitors (expected: " + expected + ")");
+            throw new InvalidInputException("the request contains no monitors (expected: " + expected + ")");
         }
         return this.specs;
     }

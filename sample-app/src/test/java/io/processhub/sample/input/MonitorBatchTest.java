@@ -72,8 +72,8 @@ class MonitorBatchTest {
                     {'id':{},'url':'URL','interval':'1s'}       | id: {} (expected: text)
                     {'id':'a','url':'URL','interval':'1s','tags':['x',null]} | tags: missing
                     {'name':'a'}                                | name: no such property (expected: id, url, interval, tags)
-                    null                                        | null (expected: an object with id, url and interval)
-                    5                                           | 5 (expected: an object with id, url and interval)
+                    null                                        | null is not a monitor (expected: an object with id, url and interval)
+                    5                                           | 5 is not a monitor (expected: an object with id, url and interval)
                     {'id':'good','url':'URL','interval':'1s'}   | id: good (expected: a unique id, but monitor 1 already uses it)
                     """)
     void invalidValuesAreRejectedWithPositionNameValueAndExpectation(String wrong, String message) {
@@ -89,7 +89,7 @@ class MonitorBatchTest {
             [{'id':'a'}            | body: invalid JSON
             {'id':'a','id':'b'}    | body: invalid JSON, line 1, column 15: Duplicate
             id=a                   | body: invalid JSON
-            []                     | no monitors (expected: an object
+            []                     | the request contains no monitors (expected: an object
             """)
     void malformedBodyIsReportedWithoutParserInternals(String body, String message) {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> json(body))
@@ -107,8 +107,8 @@ class MonitorBatchTest {
                 a,http://a.example,1s
                 """)).withMessage("""
                 line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
-                line 4: 2 fields, the first is 'c' (expected: 3, id,url,interval)
-                line 5: 4 fields, the first is 'd' (expected: 3; quote any field that contains a separator)
+                line 4: the row has 2 fields, the first is 'c' (expected: 3, id,url,interval)
+                line 5: the row has 4 fields, the first is 'd' (expected: 3; quote any field that contains a separator)
                 line 6: id: a (expected: a unique id, but line 2 already uses it)""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))

@@ -55,8 +55,8 @@ public class SteadyClock extends Clock.ClockImpl {
         }
         if (!inUse.get()) {
             EscapingLogger.of(SteadyClock.class)
-                .info("Hazelcast was used before ProcessHub started and follows the wall clock, so a clock step can"
-                        + " split the cluster. To prevent that, start the JVM with -D{}={}",
+                .info("Hazelcast was used before ProcessHub started, so Hazelcast follows the wall clock, and a clock "
+                        + "step can split the cluster. To prevent that, start the JVM with -D{}={}",
                         ClockProperties.HAZELCAST_CLOCK_IMPL, PUBLIC_NAME);
         }
     }

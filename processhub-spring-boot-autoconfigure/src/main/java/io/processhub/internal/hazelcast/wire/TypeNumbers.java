@@ -79,11 +79,12 @@ final class TypeNumbers {
             }
             if (type == null || !family.isAssignableFrom(type)) {
                 throw new HazelcastSerializationException("ProcessHub: " + family.getSimpleName() + " number " + number
-                        + ", which only later versions know");
+                        + " is unknown to this version; a later version probably wrote it");
             }
             return RecordFormat.of(type).read(in);
         }, () -> {
-            throw new HazelcastSerializationException("ProcessHub: " + family.getSimpleName() + " is missing");
+            throw new HazelcastSerializationException("ProcessHub: " + family.getSimpleName()
+                    + " is missing from the serialized data");
         });
     }
 

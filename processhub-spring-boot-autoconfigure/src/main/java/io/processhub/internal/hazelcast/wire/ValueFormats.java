@@ -99,7 +99,7 @@ final class ValueFormats {
             int number = in.octet();
             if (number > constants.length) {
                 throw new HazelcastSerializationException("ProcessHub: " + type.getSimpleName() + " number " + number
-                        + ", which only later versions know");
+                        + " is unknown to this version; a later version probably wrote it");
             }
             return (number == 0) ? null : constants[number - 1];
         }, () -> constants[0]);

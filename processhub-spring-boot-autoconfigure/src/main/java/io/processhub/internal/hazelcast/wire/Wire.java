@@ -52,7 +52,8 @@ public final class Wire {
     public static <T> T value(Class<T> type, byte[] bytes) {
         Object value = FORMATS.get(type).read(new WireInput(bytes));
         if (value == null) {
-            throw new HazelcastSerializationException("ProcessHub: " + type.getSimpleName() + " is missing");
+            throw new HazelcastSerializationException("ProcessHub: " + type.getSimpleName()
+                    + " is missing from the serialized data");
         }
         return type.cast(value);
     }

@@ -73,7 +73,8 @@ final class WireInput {
         long size = count() - 1;
         if (size < -1 || size > this.end - this.position) {
             throw new HazelcastSerializationException(
-                    "ProcessHub: size " + size + " (expected: at most " + (this.end - this.position) + ")");
+                    "ProcessHub: the data is corrupt: a value declares size " + size + ", but "
+                            + (this.end - this.position) + " bytes remain");
         }
         return (int) size;
     }

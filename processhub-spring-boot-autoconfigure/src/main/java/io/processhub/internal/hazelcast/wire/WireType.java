@@ -23,7 +23,8 @@ public enum WireType {
     public static WireType of(int id) {
         if (id < 1 || id > TYPES.length) {
             throw new HazelcastSerializationException(
-                    "ProcessHub wire type: " + id + " (expected: 1 to " + TYPES.length + ")");
+                    "ProcessHub wire type: " + id + " is unknown to this version (expected: 1 to " + TYPES.length
+                            + ")");
         }
         return TYPES[id - 1];
     }

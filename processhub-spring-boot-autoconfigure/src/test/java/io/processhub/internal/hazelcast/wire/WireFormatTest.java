@@ -78,7 +78,7 @@ class WireFormatTest {
     void unknownKindIsRejectedWithItsNumber() {
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(RegistryCommand.class, new byte[] { (byte) 199, 1 }))
-            .withMessageContaining("RegistryCommand number 199, which only later versions know");
+            .withMessageContaining("RegistryCommand number 199 is unknown to this version");
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.class,
                     Wire.bytes(RegistryCommand.class, RegistryCommand.read(ChildSpec.of("a", "type", null).key()))))
@@ -90,10 +90,10 @@ class WireFormatTest {
         byte[] list = { 12, -1, -1, -1, -1, -1, -1, -1, -1, 127, 0, 0 };
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.Records.class, list))
-            .withMessageContaining("expected: at most 2");
+            .withMessageContaining("but 2 bytes remain");
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.Records.class, new byte[] { 120, 0 }))
-            .withMessageContaining("size 119 (expected: at most 1)");
+            .withMessageContaining("size 119, but 1 bytes remain");
     }
 
     @ParameterizedTest
