@@ -46,7 +46,7 @@ final class NextVersionClassLoader extends TransformingClassLoader {
         // Older members would drop the new field, so it stays empty until all members
         // know it.
         change("Claim.java", (source) -> withField(source, "Claim", "\"\""));
-        change("internal/hazelcast/wire/TypeNumbers.java", (source) -> source.replace("ROWS = Map.of(",
+        change("internal/hazelcast/wire/TypeNumbers.java", (source) -> source.replaceFirst("ROWS = Map\\s*\\.of\\(",
                 "ROWS = Map.of(240, List.of(Message.News.class, RegistryCommand.Mark.class), "));
         compile();
     }

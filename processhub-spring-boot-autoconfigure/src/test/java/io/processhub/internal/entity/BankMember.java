@@ -1,0 +1,212 @@
+package io.processhub.internal.entity;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+
+import io.processhub.AlarmListener;
+import io.processhub.CallOptions;
+import io.processhub.ChildContext;
+import io.processhub.ChildLifecycle;
+import io.processhub.Handover;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.test.NetworkSwitch;
+
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A member in its own JVM. It executes one command per line from a loopback socket. */
+@EnableAutoConfiguration
+@Import({ BankMember.Wallet.class, BankMember.CheckpointWallet.class, BankMember.Reminder.class })
+final class BankMember {
+
+    private static final LongAdder deactivations = new LongAdder();
+
+    private BankMember() {
+    }
+
+    /** The count and the sum of a wallet's deposits. */
+    record Balance(long deposits, long cents) {
+    }
+
+    interface WalletApi {
+
+        Balance deposit(long cents);
+
+        Balance balance();
+
+    }
+
+    @HubProcess(value = "wallet", idleTimeout = "${bank.idle}")
+    static class Wallet implements WalletApi, Handover<Balance>, ChildLifecycle {
+
+        final ChildContext<Void> child;
+
+        private Balance balance = new Balance(0, 0);
+
+        Wallet(ChildContext<Void> child) {
+            this.child = child;
+        }
+
+        @Override
+        public Balance deposit(long cents) {
+            this.balance = new Balance(this.balance.deposits() + 1, this.balance.cents() + cents);
+            store(this.balance);
+            return this.balance;
+        }
+
+        void store(Balance next) {
+            this.child.save(next);
+        }
+
+        @Override
+        public Balance balance() {
+            return this.balance;
+        }
+
+        @Override
+        public Balance exportState() {
+            return this.balance;
+        }
+
+        @Override
+        public void importState(Balance state) {
+            this.balance = state;
+        }
+
+        @Override
+        public void onDeactivate() {
+            deactivations.increment();
+        }
+
+    }
+
+    /** The same wallet with {@code checkpoint} instead of {@code save}. */
+    @HubProcess(value = "checkpoint-wallet", idleTimeout = "10m")
+    static class CheckpointWallet extends Wallet {
+
+        CheckpointWallet(ChildContext<Void> child) {
+            super(child);
+        }
+
+        @Override
+        void store(Balance next) {
+            this.child.checkpoint(next);
+        }
+
+    }
+
+    interface ReminderApi {
+
+        void remindAt(long millis);
+
+    }
+
+    /** Records each alarm outside the hub, so that checking it activates nothing. */
+    @HubProcess(value = "reminder", idleTimeout = "${bank.idle}")
+    record Reminder(ChildContext<Void> child, JdbcTemplate jdbc) implements ReminderApi, AlarmListener {
+
+        @Override
+        public void remindAt(long millis) {
+            this.child.setAlarm(Instant.ofEpochMilli(millis));
+        }
+
+        @Override
+        public void onAlarm() {
+            this.jdbc.update("insert into reminded values (?, ?)", this.child.key().value(),
+                    System.currentTimeMillis() - this.child.alarm().orElseThrow().toEpochMilli());
+        }
+
+    }
+
+    static void main(String[] arguments) throws IOException {
+        // The member must not outlive a test JVM that is killed.
+        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        NetworkSwitch network = new NetworkSwitch(List.of(System.getProperty("bank.members").split(",")));
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(BankMember.class)
+            .web(WebApplicationType.NONE)
+            .initializers(network::install)
+            .run(arguments);
+        try (ServerSocket server = new ServerSocket(Integer.getInteger("bank.port"), 200, InetAddress.getLoopbackAddress())) {
+            while (true) {
+                Socket socket = server.accept();
+                Thread.startVirtualThread(() -> serve(socket, context, network));
+            }
+        }
+    }
+
+    private static void serve(Socket socket, ConfigurableApplicationContext context, NetworkSwitch network) {
+        try (socket) {
+            socket.setTcpNoDelay(true);
+            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            PrintWriter out = new PrintWriter(socket.getOutputStream(), true, StandardCharsets.UTF_8);
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                try {
+                    out.println(execute(line.split(" "), context, network));
+                }
+                catch (RuntimeException ex) {
+                    out.println("error " + ex.toString().replace('\n', ' '));
+                }
+            }
+        }
+        catch (IOException ex) {
+            // The test has closed the connection.
+        }
+    }
+
+    private static String execute(String[] words, ConfigurableApplicationContext context, NetworkSwitch network) {
+        ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+        switch (words[0]) {
+            case "deposit" -> {
+                return text(hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
+                    .deposit(Long.parseLong(words[4])));
+            }
+            case "balance" -> {
+                return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
+            }
+            case "members" -> {
+                return String.valueOf(hub.quorum().held() ? hub.members().size() : 0);
+            }
+            case "oldest" -> {
+                return hub.members().getFirst().name().replaceFirst(".*:", "");
+            }
+            case "deactivations" -> {
+                return deactivations.toString();
+            }
+            case "active" -> {
+                return String.valueOf(context.getBean(LocalHub.class).activeEntities());
+            }
+            case "heap" -> {
+                System.gc();
+                return String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+            }
+            case "remind" -> hub.entity(ReminderApi.class, words[1]).remindAt(Long.parseLong(words[2]));
+            case "cut" -> network.cut(Arrays.stream(words).skip(1).map(Integer::valueOf).collect(Collectors.toSet()));
+            case "restore" -> network.restore();
+            default -> throw new IllegalArgumentException(words[0]);
+        }
+        return "ok";
+    }
+
+    private static String text(Balance balance) {
+        return balance.deposits() + " " + balance.cents();
+    }
+
+}

@@ -1,0 +1,29 @@
+package io.processhub.test;
+
+import java.util.List;
+import java.util.Set;
+
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Lets a member in a separate JVM close and refuse its connections, as the kit's do. */
+public final class NetworkSwitch {
+
+    private final CuttableNetwork network;
+
+    public NetworkSwitch(List<String> addresses) {
+        this.network = new CuttableNetwork(() -> addresses);
+    }
+
+    public void install(ConfigurableApplicationContext context) {
+        context.getBeanFactory().registerSingleton("processHubCuttableNetwork", this.network);
+    }
+
+    public void cut(Set<Integer> ports) {
+        this.network.cut(ports);
+    }
+
+    public void restore() {
+        this.network.restore();
+    }
+
+}
