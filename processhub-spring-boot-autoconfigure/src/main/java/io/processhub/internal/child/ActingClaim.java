@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tracks the claim under which an incarnation runs, the time until which it may run, and
- * the state that belongs to the claim.
+ * Tracks the claim under which an {@link Incarnation} runs. Also holds the child's state
+ * under that claim, and applies the child's own lease deadline, if it has one.
  * <p>
- * Only a child with a single active replica has state. A standby has none, and receives
- * the latest state before it is promoted. If all replicas are active, none has state.
- * This class is thread-safe.
+ * State is stored only for a child with a single active replica. A standby has no state,
+ * and receives the latest state just before it is promoted. If all replicas are active,
+ * none of them has stored state. This class is thread-safe.
  */
 final class ActingClaim {
 
@@ -36,7 +36,10 @@ final class ActingClaim {
 
     private final long startId;
 
-    /** The claim under which the incarnation was started, and which identifies it. */
+    /**
+     * The claim with which the incarnation started. It identifies the incarnation even
+     * after the claim has changed.
+     */
     private final Claim start;
 
     private final ChildHost host;
@@ -45,12 +48,17 @@ final class ActingClaim {
 
     private final Consumer<Claim> onClaimApplied;
 
-    /** Guards passing state to the bean. Held while waiting for the state store. */
+    /**
+     * The lock for passing state to the bean. It is held while waiting for the state
+     * store.
+     */
     private final Object lock = new Object();
 
     private volatile ChildState state;
 
-    /** The most recent claim, which may not have taken effect yet. */
+    /**
+     * The claim that was received last. During a promotion, it has not taken effect yet.
+     */
     private Claim latest;
 
     /** The claim that is currently in effect. */
@@ -67,7 +75,10 @@ final class ActingClaim {
 
     private ChildTypes.@Nullable Instance built;
 
-    /** Whether the bean has been active before. */
+    /**
+     * Whether the bean has had the active role before, in which case it may hold stale
+     * state.
+     */
     private boolean wasActive;
 
     /**
@@ -109,8 +120,9 @@ final class ActingClaim {
     }
 
     /**
-     * Set the time until which the incarnation may run. The limit applies only if the
-     * current or pending claim has the given epoch.
+     * Set this child's own lease deadline, or remove it if the time is {@code null}. The
+     * deadline takes effect only for a claim with the given epoch, either the current
+     * claim or one that arrives afterward.
      */
     synchronized void limit(long epoch, @Nullable Instant until) {
         this.limitedEpoch = epoch;
@@ -119,9 +131,9 @@ final class ActingClaim {
     }
 
     /**
-     * Apply the last limit if it matches the claim. A limit for a later epoch also
-     * matches an active replica, which may be granted an epoch before it receives the
-     * claim.
+     * Apply the recorded deadline if it was set for the claim's epoch, and otherwise
+     * remove it. An active replica also accepts a deadline for a higher epoch, because
+     * the voters may grant that epoch before the new claim arrives.
      */
     private void limit(Claim claim) {
         boolean limited = this.limitedEpoch == claim.epoch()
@@ -161,8 +173,8 @@ final class ActingClaim {
     }
 
     /**
-     * Release the state if the claim changed while waiting for the store, because the
-     * replica may have lost the active role.
+     * Stop saving the bean's state if the claim changed while the state was loading,
+     * because the replica may have lost the active role.
      */
     private synchronized void standDownUnless(Claim claim) {
         if (this.latest != claim) {
@@ -226,7 +238,8 @@ final class ActingClaim {
                         this.spec.key(), ex);
                 this.executionState.fence();
                 this.executionState.stop();
-                // Notify the coordinator, because the child may ignore the interrupt.
+                // Ask the coordinator to restart the child, because the child may ignore
+                // the interrupt.
                 this.host.signals()
                     .accept(new CoordinatorInput.ChildFenced(this.spec.key(), this.start.epoch(),
                             this.start.incarnation()));
@@ -277,7 +290,7 @@ final class ActingClaim {
 
     /**
      * Wait until the last checkpoint is written or the wait times out. Called after the
-     * child has returned.
+     * child's code has finished.
      */
     void end() {
         interrupt();

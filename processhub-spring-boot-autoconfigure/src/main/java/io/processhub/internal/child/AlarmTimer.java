@@ -10,7 +10,10 @@ import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.state.StateJournal;
 import org.slf4j.Logger;
 
-/** Delivers the alarm of one incarnation through its mailbox. Thread-safe. */
+/**
+ * Invokes a child's {@code onAlarm} method when its alarm is due. The invocation is
+ * queued in the child's mailbox like a call. This class is thread-safe.
+ */
 final class AlarmTimer {
 
     private static final Logger log = EscapingLogger.of(AlarmTimer.class);
@@ -43,7 +46,8 @@ final class AlarmTimer {
     private void deliver(Object bean) {
         ChildState state = this.incarnation.claim().state();
         ConfirmedWrites writes = state.writes();
-        // A call ahead in the mailbox may have replaced the alarm.
+        // Check the alarm again, because a call that was queued first may have changed
+        // it.
         if (writes == null || !state.isAlarmDue(this.clock.instant())) {
             return;
         }

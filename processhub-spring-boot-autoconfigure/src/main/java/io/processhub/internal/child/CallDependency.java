@@ -25,8 +25,8 @@ public final class CallDependency {
             (thread, _) -> thread.beginWaiting(this));
 
     /**
-     * Sends a control call to the callee, bypassing its queue, without awaiting a
-     * response.
+     * Sends a deadlock probe or a cancellation to the called child. The message bypasses
+     * the child's queue, and no response is awaited.
      */
     @FunctionalInterface
     public interface Transport {
@@ -49,8 +49,8 @@ public final class CallDependency {
     }
 
     /**
-     * Return a copy of the context with the ID by which the callee's mailbox recognizes
-     * this call.
+     * Return a copy of the call's context entries with this call's ID added. The called
+     * child's mailbox uses the ID to find the call when a probe arrives.
      */
     Map<String, String> tag(Map<String, String> context) {
         Map<String, String> tagged = new HashMap<>(context);
@@ -59,7 +59,9 @@ public final class CallDependency {
     }
 
     /**
-     * Forward a probe that has reached the thread waiting for this call, or start one.
+     * Forward a probe to the child that this call waits for. If the probe was started for
+     * this call and has come back, the calls on its path are deadlocked, and one of them
+     * is failed.
      */
     void probe(DeadlockProbe probe) {
         if (this.future.isDone()) {
@@ -77,7 +79,8 @@ public final class CallDependency {
         String message = "Deadlock: the calls " + cycle.describeCycle() + " wait for each other. This call was not"
                 + " executed. Make one of the calls without waiting for its result, or mark the child @Concurrent.";
         if (cycle.hops().getFirst().state() == DeadlockProbe.State.QUEUED) {
-            // Only the mailbox can guarantee that the call does not start later.
+            // Let the called child's mailbox fail the call, because only the mailbox can
+            // guarantee that a queued call never starts.
             this.transport.send(DeadlockProbe.CANCEL,
                     Map.of(DeadlockProbe.CALL_ID, this.id, DeadlockProbe.MESSAGE, message));
         }

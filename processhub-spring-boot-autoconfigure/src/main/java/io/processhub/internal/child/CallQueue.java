@@ -23,7 +23,9 @@ final class CallQueue {
 
     private long bytes;
 
-    /** No call expires before this value of {@link System#nanoTime()}. */
+    /**
+     * The {@link System#nanoTime()} at which the queue is next scanned for expired calls.
+     */
     private long earliestDeadline;
 
     CallQueue(ExecutionMonitor monitor) {
@@ -60,7 +62,9 @@ final class CallQueue {
      * @return the reason for rejecting the call, or {@code null} if the bytes fit
      */
     @Nullable String reserve(long size) {
-        // Always accept one call, so that a blocked child cannot starve all the others.
+        // Always accept one call per child. Otherwise, a blocked child that has used up
+        // the member-wide limit would cause the calls to all other children to be
+        // rejected.
         if (this.bytes > 0) {
             ExecutionSettings limits = this.monitor.settings();
             if (this.bytes + size > limits.maxQueuedBytesPerChild()) {

@@ -14,16 +14,18 @@ public interface CallReplies {
 
     /**
      * Acknowledge that the child's mailbox has accepted a batch of calls.
-     * @param inTurn whether the child executes calls sequentially, in which case the next
-     * batch can wait for the first response at no cost
+     * @param inTurn whether the child executes one call at a time. If so, the
+     * acknowledgment may be delayed until the first response, because the next batch
+     * could not start before then anyway.
      */
     void accepted(ChildKey key, long batch, boolean inTurn);
 
     /**
-     * Hand calls that were not executed back to the caller.
-     * @param batch the batch that contained the calls, or 0 if it had already been
+     * Return calls that were not executed to the caller.
+     * @param batch the number of the rejected batch, or 0 if the calls had already been
      * accepted
-     * @param holder the child's current claim, or {@code null} if none is known
+     * @param holder the child's current claim, which names the member to try next, or
+     * {@code null} if none is known
      */
     void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason);
 

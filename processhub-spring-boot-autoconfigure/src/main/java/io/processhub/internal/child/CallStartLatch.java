@@ -8,18 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays calls until a child's {@code run} method has initialized the child, so that
- * called methods can rely on the fields that it sets.
+ * called methods can rely on the fields that {@code run} sets.
  * <p>
- * A child counts as ready when it first checks {@code isActive()}, saves a checkpoint or
- * sleeps through its context. Some children never do so, and count as ready after a
- * timeout. This class is thread-safe.
+ * A child counts as ready when {@code run} first uses its {@code ChildContext} to check
+ * {@code isActive()}, save state or sleep. A child that does none of these counts as
+ * ready after a timeout. This class is thread-safe.
  */
 final class CallStartLatch {
 
     /** How long calls wait for a child that does not signal readiness. */
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The shorter timeout for a child type that is known not to signal readiness. */
+    /**
+     * Replaces {@link #READY_TIMEOUT} for a child type that has already failed to signal
+     * readiness in time.
+     */
     private static final Duration SILENT_TYPE_TIMEOUT = Duration.ofMillis(10);
 
     private @Nullable ChildMethods methods;
@@ -32,10 +35,13 @@ final class CallStartLatch {
 
     private boolean closed;
 
-    /** Lets a child that checks frequently skip the lock. */
+    /**
+     * Whether the child has signaled readiness. Volatile, so that repeated signals need
+     * no lock.
+     */
     private volatile boolean signaled;
 
-    /** Arm the latch because the child is about to run. Until then, calls do not wait. */
+    /** Make calls wait from now on, because {@code run} is about to be invoked. */
     synchronized void arm(ChildMethods methods) {
         this.methods = methods;
         this.readyBy = System.nanoTime() + (methods.isSilent() ? SILENT_TYPE_TIMEOUT : READY_TIMEOUT).toNanos();

@@ -43,7 +43,8 @@ final class Callee {
 
     /**
      * Create an instance for the given bean.
-     * @param stopped whether an interrupt means that the child has to stop
+     * @param stopped whether the child has to stop, which distinguishes a stop from other
+     * interrupts
      * @param onPendingReply called when a method has returned a future
      */
     Callee(Object bean, ChildMethods methods, Operations operations, BooleanSupplier stopped, Runnable onPendingReply) {
@@ -55,15 +56,18 @@ final class Callee {
     }
 
     /**
-     * What the hub does with the state of the bean during calls.
-     *
+     * The operations on the bean's state that calls need.
+     * @param gate delays each reply until the call's writes are confirmed
      * @param merge merges a serialized state into the bean's state
      * @param delete deletes the entity that the bean represents
      */
     record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete) {
     }
 
-    /** Turns the outcome of one call into its result, without retaining its arguments. */
+    /**
+     * Converts the return value or exception of one call into a {@link CallResult}. It
+     * holds no reference to the call's arguments, so that they can be garbage collected.
+     */
     private record Outcome(ChildKey key, String method, ChildMethods.@Nullable Target target, ValueJson json,
             boolean expectsDeclared, ReplyGate.Ticket ticket) {
 
@@ -82,7 +86,10 @@ final class Callee {
                     "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName(), declared)));
         }
 
-        /** Waits until the changes that the result depends on are safe. */
+        /**
+         * Wait until the store has confirmed the child's saved changes, and return the
+         * result to send.
+         */
         CallResult finish(CallResult result) {
             this.ticket.record(result, this.json);
             return this.ticket.release(result);
@@ -144,7 +151,8 @@ final class Callee {
             return thrown;
         }
         catch (ChildStateException ex) {
-            // It has been logged, and the child restarts.
+            // No handling is needed: the failed write has been logged, and the child is
+            // being restarted.
             return ex;
         }
     }
@@ -181,7 +189,8 @@ final class Callee {
         long caller = Thread.currentThread().threadId();
         stage.whenComplete((reply, failure) -> {
             if (outcome.ticket().mayWait() && Thread.currentThread().threadId() != caller) {
-                // The future may complete on a thread that must not block.
+                // Wait for the store on a new thread, because the thread that completed
+                // the future might not be allowed to block.
                 Threads.virtual("processhub-confirm").start(() -> fulfil(token, outcome, reply, failure));
             }
             else {

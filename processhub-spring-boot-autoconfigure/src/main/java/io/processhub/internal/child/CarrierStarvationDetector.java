@@ -26,7 +26,8 @@ final class CarrierStarvationDetector implements Runnable {
     private static final long REPORT_THRESHOLD = Duration.ofSeconds(2).toNanos();
 
     /**
-     * The number of runs between scans of all threads. Suspects are checked on every run.
+     * The number of {@link #run()} invocations between two scans of all threads. A thread
+     * that was already found on a carrier thread is checked on every invocation.
      */
     private static final int RUNS_PER_SCAN = 10;
 
@@ -35,8 +36,9 @@ final class CarrierStarvationDetector implements Runnable {
     private final Map<Thread, Suspect> suspects = new HashMap<>();
 
     /**
-     * Threads that were runnable in the last scan. Their carriers are looked up one run
-     * later, because the lookup is expensive and most threads have ended by then.
+     * The threads that the last scan selected. Their carrier threads are looked up only
+     * in the next {@link #run()}, because the lookup is expensive and most threads have
+     * ended by then.
      */
     private final Map<Thread, ChildKey> seen = new HashMap<>();
 
@@ -55,7 +57,10 @@ final class CarrierStarvationDetector implements Runnable {
     private record Suspect(ChildKey key, String carrier, long since, @Nullable String stack) {
     }
 
-    /** Return the stack traces of the children that currently occupy a carrier. */
+    /**
+     * Return the stack traces of the children that have occupied a carrier thread for too
+     * long.
+     */
     Map<ChildKey, String> found() {
         return this.found;
     }
@@ -68,7 +73,8 @@ final class CarrierStarvationDetector implements Runnable {
         this.seen.forEach((thread, key) -> suspect(key, thread, now));
         this.seen.clear();
         if (this.runs++ % RUNS_PER_SCAN == 0 && !VirtualThreadSchedulerTuner.isSchedulerIdle()) {
-            // A waiting thread occupies its carrier only if it is pinned, which is rare.
+            // Skip waiting threads unless carrier threads are scarce. A waiting thread
+            // occupies one only if it is pinned, which is rare.
             boolean all = VirtualThreadSchedulerTuner.INSTANCE.isShortOfCarriers();
             this.threads.accept((key, thread) -> {
                 if ((all || thread.getState() == Thread.State.RUNNABLE) && !this.suspects.containsKey(thread)) {

@@ -13,17 +13,16 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.type.ChildTypes;
 
 /**
- * The collaborators that all incarnations on a member share. All of them are thread-safe.
- *
+ * The collaborators that all children on a member share. All of them are thread-safe.
  * @param hubId the ID of the hub
  * @param types creates the children's beans
  * @param lease determines until when children may run
  * @param checkpoints persists the children's state
  * @param returnedCalls receives calls that a child did not execute
  * @param observer observes starts, stops and calls
- * @param stateOffers receives the state of a duplicate instance that is stopped on this
- * member, to be merged into the surviving instance; must not block
- * @param signals receives lifecycle signals for the coordinator, usually on the child's
+ * @param stateOffers receives the state of a child that is stopped here because it also
+ * runs on another member, and sends the state there to be merged; must not block
+ * @param signals notifies the coordinator of lifecycle changes, usually on the child's
  * thread
  * @param events receives events to publish to the application
  * @param redundancy determines which replicas have state and are notified of their roles

@@ -33,8 +33,9 @@ public final class ChildMailbox {
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 
     /**
-     * The interval, in nanoseconds, at which running calls are checked while waiting for
-     * them. Most calls finish within it.
+     * The interval, in nanoseconds, at which a closing mailbox checks whether a running
+     * call is itself shutting down the application. Most calls finish before the first
+     * check.
      */
     private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -63,7 +64,10 @@ public final class ChildMailbox {
 
     private boolean closed;
 
-    /** Whether the monitor visits this mailbox to drop expired calls. */
+    /**
+     * Whether this mailbox is registered with the {@link ExecutionMonitor}, which
+     * periodically drops its expired calls.
+     */
     private boolean monitored;
 
     /**
@@ -126,7 +130,8 @@ public final class ChildMailbox {
     private @Nullable String accept(IncomingCall call) {
         Callee opened = this.callee;
         if (opened != null && opened.isConcurrent()) {
-            // Concurrent calls are not queued, but occupy as much memory while they run.
+            // Count a concurrent call against the queue limits although it is not queued,
+            // because its arguments occupy memory while it runs.
             long size = call.args().size();
             String rejection = this.waiting.reserve(size);
             if (rejection == null) {
@@ -149,7 +154,7 @@ public final class ChildMailbox {
         }
     }
 
-    /** Release the calls whose callers have timed out. */
+    /** Drop the calls whose callers have timed out. */
     synchronized void dropExpired() {
         this.waiting.dropExpired();
         boolean promised = this.callee != null && this.callee.dropExpiredReplies();
@@ -177,7 +182,10 @@ public final class ChildMailbox {
         return this.waiting.remove((call) -> call.hasId(id));
     }
 
-    /** Forward a probe through the threads that block its last call. */
+    /**
+     * Find the threads that keep the probe's most recent call from completing, and
+     * forward the probe along the calls that those threads wait for.
+     */
     private void forward(DeadlockProbe probe) {
         String id = probe.hops().getLast().callId();
         DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
@@ -200,7 +208,10 @@ public final class ChildMailbox {
         }
     }
 
-    /** Return whether the incarnation is still initializing or is stopping. */
+    /**
+     * Return whether calls have to wait for the child's main thread, because the child is
+     * still initializing or is stopping.
+     */
     synchronized boolean waitsForMainThread() {
         return this.callee == null || this.closed;
     }
@@ -281,7 +292,8 @@ public final class ChildMailbox {
             log.debug("The child was stopped before the call started.", ex);
         }
         if (isClosed() || !this.active.getAsBoolean()) {
-            // The calls behind this one must not run here either.
+            // Return the queued calls to their callers too, so that they do not overtake
+            // this one.
             this.returnedCalls.accept(drain(call));
         }
         else if (!call.isExpired()) {
@@ -333,8 +345,9 @@ public final class ChildMailbox {
     }
 
     /**
-     * Close the mailbox if the current task is its only work and a condition holds.
-     * @return whether it was closed
+     * Close the mailbox if the given condition holds and the calling task is the only
+     * work that is running, queued or awaiting a reply.
+     * @return whether the mailbox was closed
      */
     synchronized boolean closeIfAlone(BooleanSupplier condition) {
         boolean alone = this.running.size() == 1 && !hasOpenCalls() && condition.getAsBoolean();
@@ -342,7 +355,10 @@ public final class ChildMailbox {
         return alone;
     }
 
-    /** Close the mailbox, and fail the waiting calls instead of returning them. */
+    /**
+     * Close the mailbox and fail the queued calls, so that their callers do not send them
+     * again.
+     */
     void closeAndFail(String reason) {
         for (IncomingCall call : drain(null)) {
             if (call.replies() instanceof LocalTask task) {
@@ -415,7 +431,8 @@ public final class ChildMailbox {
     }
 
     /**
-     * Wait without a timeout, because the claim must not be released while a call runs.
+     * Wait until all running calls have ended. There is no timeout, because the child's
+     * claim must not be released while a call runs.
      */
     private synchronized void awaitQuiet() {
         while (!this.running.isEmpty()) {

@@ -35,8 +35,8 @@ public interface ChildObserver {
     /**
      * Called on the calling thread when this member makes a call.
      * @param method the name of the called method
-     * @return the context and callback for the call, or {@code null} if the call is not
-     * observed, which avoids any further overhead
+     * @return the entries to propagate and a callback for the end of the call, or {@code
+     * null} if the call is not observed, which avoids any further overhead
      */
     default @Nullable ObservedCall send(String hubId, ChildKey key, String method) {
         return null;
@@ -45,7 +45,7 @@ public interface ChildObserver {
     /**
      * Called when this member starts to execute a call.
      * @param method the name of the called method
-     * @param context the context that {@link #send} attached, possibly on another member
+     * @param context the entries that {@link #send} attached, possibly on another member
      * @return a callback that is invoked on the same thread when the method has returned,
      * or {@code null} if the call is not observed
      */

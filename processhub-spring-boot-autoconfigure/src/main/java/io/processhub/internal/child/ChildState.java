@@ -36,7 +36,10 @@ public final class ChildState {
 
     private static final Logger log = EscapingLogger.of(ChildState.class);
 
-    /** A database outage fails the writes of many children at once. */
+    /**
+     * Limits the warnings about unconfirmed writes, because a database outage fails the
+     * writes of many children at once.
+     */
     private static final LogRateLimiter unconfirmed = new LogRateLimiter();
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -51,18 +54,22 @@ public final class ChildState {
 
     private final LongConsumer superseded;
 
-    /** The state that was requested before the bean was created. */
+    /** The result of {@link #prefetch()}, until {@link #begin} uses it. */
     private @Nullable CompletionStage<StoredState> prefetched;
 
     private volatile @Nullable Binding binding;
 
     private volatile @Nullable ConfirmedWrites writes;
 
-    /** The exported state of a new entity, which is not worth storing while unchanged. */
+    /**
+     * The state that a new entity had right after its activation. The entity's state is
+     * not stored while it still equals this value.
+     */
     private volatile byte @Nullable [] initial;
 
     /**
-     * Whether the bean may have changes that the store lacks, so it is being replaced.
+     * Whether this incarnation is being replaced because its bean may hold changes that
+     * were not stored.
      */
     private final AtomicBoolean abandoned = new AtomicBoolean();
 
@@ -71,7 +78,8 @@ public final class ChildState {
     private volatile boolean refused;
 
     /**
-     * Whether checkpoints are ignored, as they are during a handover and after the end.
+     * Whether further writes are blocked, for example during a handover or after the
+     * child has ended.
      */
     private volatile boolean sealed;
 
@@ -144,15 +152,18 @@ public final class ChildState {
         return isPersisted() && this.claim.epoch() == epoch;
     }
 
-    /** Ignore the bean's checkpoints, because it is not the only active replica. */
+    /**
+     * Ignore the bean's checkpoints, because the bean is a standby or one of several
+     * active replicas.
+     */
     void standBy(Object bean) {
         this.standingBy = bean instanceof Handover<?> || bean instanceof AlarmListener;
     }
 
     /**
-     * Ignore further checkpoints, because the bean is no longer the active replica. If
-     * the store rejects a write that is still pending, the child is not fenced. Does not
-     * wait for the store.
+     * Ignore further checkpoints, because the bean is no longer the active replica. From
+     * now on, the child keeps running even if the store rejects one of its pending
+     * writes. Does not wait for the store.
      */
     void standDown() {
         ConfirmedWrites used = this.writes;
@@ -185,7 +196,8 @@ public final class ChildState {
         }
         catch (ExecutionException ex) {
             if (EntityKeys.isEntity(this.claim.key())) {
-                // Its callers are waiting, and the next call tries again anyway.
+                // Give up after the timeout, because the entity's callers are waiting.
+                // The next call starts a new attempt.
                 if (System.nanoTime() - begin >= this.checkpoints.entities().saveTimeout().toNanos()) {
                     throw new ChildStateException(this.claim.key(), "could not be loaded", ex.getCause());
                 }
@@ -225,8 +237,9 @@ public final class ChildState {
                     "cannot be saved, because the child does not implement " + Handover.class.getName(), null);
         }
         byte[] bytes = write(used.bean(), state);
-        // Nothing is written without a valid lease. Queue the checkpoint anyway unless a
-        // newer claim owns the state, because the child may restart on this member.
+        // Queue the checkpoint even if the lease has expired, unless a newer claim owns
+        // the state. It is not written without a lease, but the child can use it if it
+        // restarts on this member.
         if (this.executionState.holdsClaim() || !this.refused) {
             enqueue(used.writes(), bytes);
         }
@@ -252,8 +265,8 @@ public final class ChildState {
     }
 
     /**
-     * Stage a state for a confirmed write.
-     * @throws ChildStateException if it cannot be saved
+     * Record a state for the next confirmed write, without writing it yet.
+     * @throws ChildStateException if the state cannot be saved
      */
     ConfirmedWrites save(Object state) {
         Binding used = this.binding;
@@ -265,7 +278,8 @@ public final class ChildState {
             bytes = write(used.bean(), state);
         }
         catch (ChildStateException ex) {
-            // The bean has presumably changed its fields already.
+            // Restart the child from its stored state, because the bean's fields probably
+            // contain the change that could not be saved.
             abandon(String.valueOf(ex.getMessage()));
             throw ex;
         }
@@ -273,7 +287,7 @@ public final class ChildState {
     }
 
     /**
-     * Stage a change for a confirmed write.
+     * Record a change for the next confirmed write, without writing it yet.
      * @throws ChildStateException if this incarnation may no longer write
      */
     ConfirmedWrites stage(Consumer<StateJournal> change) {
@@ -298,9 +312,8 @@ public final class ChildState {
     }
 
     /**
-     * Replace this incarnation with one that starts from the stored state. The new one
-     * gets a greater epoch, so the store rejects a write of this one that is still in
-     * flight.
+     * Restart the child from its stored state. The restarted child gets a higher epoch,
+     * so the store rejects any write from before the restart that is still in flight.
      */
     private void abandon(String problem) {
         this.executionState.fence();
@@ -324,7 +337,10 @@ public final class ChildState {
         return used != null && isWritable() && used.read((journal) -> journal.isAlarmDue(now));
     }
 
-    /** Remember the state of an entity that has none stored. */
+    /**
+     * Remember the current state of an entity for which nothing is stored yet, so that
+     * {@link #export()} can skip it if it never changes.
+     */
     void recordInitial() {
         Binding used = this.binding;
         if (used != null && used.writes().read(StateJournal::state) == null) {
@@ -332,7 +348,10 @@ public final class ChildState {
         }
     }
 
-    /** Queue the state of an entity if it differs from the stored one. */
+    /**
+     * Export an entity's state, and queue it for writing if it differs from the stored
+     * state.
+     */
     void export() {
         Binding used = this.binding;
         if (used == null || !isWritable() || !this.executionState.holdsClaim()) {
@@ -340,7 +359,8 @@ public final class ChildState {
         }
         long before = used.writes().read(StateJournal::changes);
         byte[] bytes = used.bean().exportIfAny();
-        // A concurrent call may have saved a newer state meanwhile.
+        // Discard the exported state if a concurrent call has changed the state during
+        // the export.
         used.writes()
             .write((journal) -> (isWritable() && journal.changes() == before)
                     ? journal.export((journal.state() == null && Arrays.equals(bytes, this.initial)) ? null : bytes)
@@ -360,7 +380,10 @@ public final class ChildState {
         }
     }
 
-    /** Stage the deletion of an entity; nothing can be written after it. */
+    /**
+     * Record the deletion of an entity for the next confirmed write, and block all
+     * further writes.
+     */
     void delete() {
         if (this.writes != null) {
             stage((journal) -> {
@@ -371,7 +394,8 @@ public final class ChildState {
     }
 
     /**
-     * Remove the entry of a passivated entity if it holds nothing. Failures are harmless.
+     * Remove a passivated entity from the store if nothing is stored for it. A failure is
+     * ignored, because an empty entry is harmless.
      */
     void removeIfEmpty() {
         ConfirmedWrites used = this.writes;
@@ -469,8 +493,9 @@ public final class ChildState {
     }
 
     /**
-     * Export the state for the surviving instance after a network partition in which the
-     * child ran twice. Does nothing unless the bean overrides {@link Handover#merge}.
+     * Export the state so that it can be merged on another member. This is needed after a
+     * network partition in which the child ran on two members, when this copy is the one
+     * that stops. Does nothing unless the bean overrides {@link Handover#merge}.
      */
     void offer(BiConsumer<ChildKey, byte[]> offers) {
         Binding used = this.binding;
@@ -493,8 +518,8 @@ public final class ChildState {
     }
 
     /**
-     * Merge the state of a stopped duplicate instance into the bean, and checkpoint the
-     * result. Runs through the mailbox like any other call.
+     * Merge the state of a stopped copy of this child into the bean, and checkpoint the
+     * result. Invoked through the mailbox like any other call.
      * @throws ChildStateException if the other state cannot be read or the result cannot
      * be saved
      */
@@ -526,8 +551,9 @@ public final class ChildState {
         }
         used.change((_) -> this.sealed = true);
         if (used.isPending()) {
-            // The next incarnation must not start from an unconfirmed change.
-            abandon("the child ended first");
+            // Force a restart from the stored state, because the next incarnation must
+            // not start from an unconfirmed change.
+            abandon("the child ended before the store responded");
         }
         // Clear the interrupt so that it does not disturb the remaining cleanup.
         Thread.interrupted();

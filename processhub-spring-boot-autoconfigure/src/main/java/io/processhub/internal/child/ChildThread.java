@@ -17,7 +17,10 @@ public final class ChildThread {
 
     private static final ThreadLocal<@Nullable ChildThread> CURRENT = new ThreadLocal<>();
 
-    /** The number of monitor runs between two probes, after the first few probes. */
+    /**
+     * The number of deadlock checks between two probes. At the start of a wait, probes
+     * are sent more often.
+     */
     private static final int PROBE_INTERVAL = 5;
 
     private final ExecutionMonitor monitor;
@@ -32,7 +35,7 @@ public final class ChildThread {
 
     private volatile int checks;
 
-    /** Create the main thread of an incarnation. */
+    /** Create the object that represents a child's main thread. */
     public ChildThread(ExecutionMonitor monitor, ChildKey key) {
         this(monitor, key, null);
     }
@@ -63,14 +66,17 @@ public final class ChildThread {
     }
 
     /**
-     * Bind this instance to the current thread, which is either the thread that it
-     * represents or a helper thread that the represented thread waits for.
+     * Make this object the result of {@link #current()} on the calling thread. A helper
+     * thread may also call this method, if the child's thread waits for that helper.
      */
     void enter() {
         CURRENT.set(this);
     }
 
-    /** Return whether the current thread executes a call to this thread's child. */
+    /**
+     * Return whether the calling thread is executing a call to the child that this object
+     * belongs to.
+     */
     boolean isInCall() {
         ChildThread current = current();
         return current != null && current.call != null && current.monitor == this.monitor
@@ -108,8 +114,8 @@ public final class ChildThread {
     }
 
     /**
-     * Send a deadlock probe if one is due. The first check sends none, because most calls
-     * return before the second.
+     * Send a deadlock probe if one is due. The first check of a wait sends no probe,
+     * because most calls return before the second check.
      */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     void checkForDeadlock() {
@@ -142,7 +148,8 @@ public final class ChildThread {
             return result;
         }
         CompletableFuture<T> guarded = new ObservedFuture<>((thread, interruptible) -> {
-            // The stop interrupts the main thread, which ends an interruptible wait.
+            // Allow the main thread to wait interruptibly. Stopping the child interrupts
+            // that thread, so it cannot deadlock.
             if (thread == caller && !(interruptible && thread.call == null)) {
                 throw new CompletionException(new ProcessHubException("Deadlock: child '" + caller.key + "' waits for "
                         + operation + ", which waits for '" + caller.key

@@ -57,8 +57,8 @@ public final class ChildThreads {
 
     /**
      * Create an instance without children.
-     * @param claimed whether the registry shows a claim of this member for a child;
-     * called from any thread
+     * @param claimed tests whether the registry shows that this member has claimed a
+     * child; called from any thread
      */
     public ChildThreads(ChildHost host, Predicate<ChildKey> claimed) {
         this.claimed = claimed;
@@ -86,7 +86,8 @@ public final class ChildThreads {
             incarnation.start();
         }
         catch (RuntimeException | Error ex) {
-            // Without this signal the coordinator would consider the child running.
+            // Report the failed start, because the coordinator would otherwise consider
+            // the child running.
             onSignal(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
                     start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
             throw ex;
@@ -121,8 +122,8 @@ public final class ChildThreads {
     }
 
     /**
-     * Arrange for a duplicate incarnation to offer its state to the surviving instance
-     * when it ends.
+     * Make a child export its state when it ends. The child also runs on another member,
+     * which merges that state.
      */
     public void offerState(Effect.OfferState offer) {
         Incarnation incarnation = find(offer.key(), offer.epoch(), offer.incarnation());
@@ -172,7 +173,11 @@ public final class ChildThreads {
                 (shutdown.compareTo(FIRST_CHECK_DELAY) > 0) ? shutdown : FIRST_CHECK_DELAY, FIRST_CHECK_DELAY);
     }
 
-    /** Check repeatedly, because the child may close the application at any time. */
+    /**
+     * Poll a stopping child until its grace period ends. A single check at the end is not
+     * enough, because the child may start closing the application at any time, and must
+     * then be cleaned up.
+     */
     private void watch(WeakReference<Incarnation> watched, Predicate<Incarnation> stuck, long epoch, Duration left,
             Duration interval) {
         if (left.compareTo(interval) <= 0) {
@@ -188,8 +193,9 @@ public final class ChildThreads {
     }
 
     /**
-     * Return whether the incarnation has ended. During shutdown, an incarnation whose own
-     * thread is closing the application is ended here, because it cannot return.
+     * Return whether the incarnation has ended. If the child's own thread is closing the
+     * application, that thread cannot return until the shutdown completes. This method
+     * then ends the incarnation on its behalf.
      */
     private boolean hasEnded(@Nullable Incarnation incarnation) {
         return incarnation == null || !incarnation.isAlive()

@@ -65,7 +65,8 @@ public final class ChildTimers implements Runnable {
     }
 
     private void evict(int count, Instant now) {
-        // Sort a snapshot, because calls change the times meanwhile.
+        // Sort a snapshot of the idle times, because concurrent calls could change them
+        // during the sort.
         long nanos = System.nanoTime();
         List<Candidate> candidates = new ArrayList<>();
         this.entities.values()

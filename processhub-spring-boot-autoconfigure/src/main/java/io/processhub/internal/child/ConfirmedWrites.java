@@ -11,9 +11,11 @@ import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what an incarnation's {@link StateJournal} has staged, and waits for the store
- * to confirm it. Thread-safe: the lock of the checkpoint writer guards the journal, so
- * that writes reach the store in the order of the changes.
+ * Writes the changes that a child has recorded in its {@link StateJournal}, and waits for
+ * the store to confirm them.
+ * <p>
+ * This class is thread-safe. It guards the journal with the lock of the {@link
+ * CheckpointWriter}, so that writes reach the store in the order of the changes.
  */
 final class ConfirmedWrites {
 
@@ -31,8 +33,8 @@ final class ConfirmedWrites {
 
     /**
      * Create an instance.
-     * @param restart replaces the incarnation after a write was not confirmed; receives
-     * the reason
+     * @param restart called with the reason when a write was not confirmed; restarts the
+     * child
      */
     ConfirmedWrites(ChildKey key, StateJournal journal, CheckpointWriter lane, ExecutionState execution,
             Duration timeout, Consumer<String> restart) {
@@ -60,7 +62,10 @@ final class ConfirmedWrites {
         }
     }
 
-    /** Apply a change, and write the bytes that it returns without confirming them. */
+    /**
+     * Apply a change to the journal. If the function returns bytes, write them in the
+     * background without requiring a confirmation.
+     */
     void write(Function<StateJournal, byte @Nullable []> change) {
         synchronized (this.lane) {
             byte[] bytes = change.apply(this.journal);
@@ -77,7 +82,7 @@ final class ConfirmedWrites {
         }
     }
 
-    /** Start writing what is staged, without waiting. */
+    /** Start writing the changes that need a confirmation, without waiting for it. */
     void flush() {
         synchronized (this.lane) {
             byte[] bytes = this.journal.takeStaged();
@@ -88,8 +93,9 @@ final class ConfirmedWrites {
     }
 
     /**
-     * Wait until every change that has been staged so far is safe.
-     * @throws ChildStateException if that is not certain; the incarnation is replaced
+     * Wait until the store has confirmed every change that has been saved so far.
+     * @throws ChildStateException if a change is not confirmed, in which case the child
+     * is restarted
      */
     void confirm() {
         if (!isPending()) {
@@ -97,7 +103,8 @@ final class ConfirmedWrites {
         }
         flush();
         String problem = this.lane.awaitConfirmation(this.timeout);
-        // After its lease has ended, a successor may have started without this write.
+        // Treat the write as unconfirmed if the lease has expired, because another member
+        // may already have started the child without this write.
         if (problem == null && !this.execution.holdsClaim()) {
             problem = "the member lost its lease";
         }

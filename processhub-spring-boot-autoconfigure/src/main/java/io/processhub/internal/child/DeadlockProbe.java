@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A message that follows a chain of waiting calls from child to child, across members and
- * hubs. A thread that waits for a call sends a probe to the callee, which forwards it
- * along the call that its own thread waits for. If the probe returns to a sender that is
- * still waiting, the calls on its path are deadlocked.
+ * A message that detects deadlocks by following a chain of waiting calls, across members
+ * and hubs. A thread that waits for a call sends a probe to the called child. If that
+ * child is itself waiting for a call, it forwards the probe to the target of that call.
+ * If the probe returns to a sender that is still waiting, the calls on its path are
+ * deadlocked.
  * <p>
- * The probe is encoded in the context of a call to a reserved method. A member that runs
- * an older version rejects that method, so a cycle through such a member ends with a
- * timeout.
- *
- * @param hops the calls on the probe's path, starting with the initiator's
+ * The probe is sent as a call to a reserved method, with its data in the call's context
+ * entries. A member that runs an older version of ProcessHub rejects that method, so a
+ * deadlock that involves such a member ends with a timeout.
+ * @param hops the calls on the probe's path, starting with the call for which the probe
+ * was sent
  */
 record DeadlockProbe(List<Hop> hops) {
 
@@ -98,9 +99,9 @@ record DeadlockProbe(List<Hop> hops) {
     }
 
     /**
-     * Return whether the first call of this cycle is the one to fail. Every participant
-     * finds the same cycle, and all choose the same call among those that have not
-     * started.
+     * Return whether the first call of this cycle should fail to break the deadlock.
+     * Every waiting thread finds the same cycle and selects the same call, so only one
+     * call fails. A call that has already started is never selected.
      */
     boolean failsFirstCall() {
         return this.hops.stream()

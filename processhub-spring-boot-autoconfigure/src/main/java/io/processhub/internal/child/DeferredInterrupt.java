@@ -8,22 +8,25 @@ import java.util.function.BooleanSupplier;
 import io.processhub.internal.runtime.Threads;
 
 /**
- * Delays the interrupt of an orderly stop or move so that it does not abort I/O. The
- * interrupt is delivered as soon as the child is idle, and at the latest when three
- * quarters of the grace period have passed or the child loses its lease or claim. A child
- * that returns from {@code run} earlier is never interrupted.
+ * Delays the interrupt for an orderly stop or move, so that it does not abort the child's
+ * I/O. The child is interrupted as soon as it is idle or loses its lease or claim. At the
+ * latest, it is interrupted after three quarters of the grace period. A child that
+ * returns from {@code run} before then is never interrupted.
  */
 final class DeferredInterrupt implements Runnable {
 
     private static final long INTERVAL_MILLIS = 10;
 
     /**
-     * The number of initial checks that read the stack. Reading it is expensive, so only
-     * every fifth check does so afterward.
+     * The number of initial checks that each read the thread's stack trace. After these,
+     * only every fifth check reads it, because that is expensive.
      */
     private static final int FREQUENT_CHECKS = 10;
 
-    /** Uses a platform thread, because CPU-bound children may occupy all carriers. */
+    /**
+     * Schedules the checks. It uses a platform thread, because CPU-bound children may
+     * occupy all carrier threads.
+     */
     private static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(1,
             Threads.platform("processhub-interrupt"));
 
@@ -87,7 +90,8 @@ final class DeferredInterrupt implements Runnable {
             return;
         }
         if (timeLeft().compareTo(this.shutdown.dividedBy(4)) <= 0) {
-            // After an earlier interrupt, the child may be blocked in a finally block.
+            // Interrupt a second time if the child is in I/O, because the first interrupt
+            // may have led it into a finally block that hangs.
             if (!this.delivered || ThreadActivity.of(this.thread) == ThreadActivity.IO) {
                 this.executionState.interrupt(this, true);
             }

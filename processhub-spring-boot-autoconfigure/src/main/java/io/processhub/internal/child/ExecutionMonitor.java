@@ -27,7 +27,10 @@ public final class ExecutionMonitor implements Runnable {
 
     private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
 
-    /** Limits log output, because a database outage can block thousands of children. */
+    /**
+     * The maximum number of stack traces to log at once, because a database outage can
+     * block thousands of children.
+     */
     private static final int MAX_STACKS_PER_REPORT = 5;
 
     private static final int RUNS_PER_REPORT = 5;
@@ -112,7 +115,8 @@ public final class ExecutionMonitor implements Runnable {
 
     private void reportBlocked() {
         long now = System.nanoTime();
-        // Also require two sightings, so that a JVM pause is not reported as blocking.
+        // Report an operation only if two checks have seen it, so that a JVM pause is not
+        // mistaken for blocking.
         List<Watch> overdue = this.watches.stream()
             .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
             .sorted(Comparator.comparingLong((watch) -> watch.since - now))
@@ -175,8 +179,8 @@ public final class ExecutionMonitor implements Runnable {
         }
 
         /**
-         * Apply the configured {@link OnBlocked} action. A late interrupt is harmless,
-         * because the thread of a call is never reused.
+         * Apply the configured {@link OnBlocked} action. An interrupt that arrives after
+         * the call has ended is harmless, because the call's thread is never reused.
          */
         private void intervene() {
             OnBlocked action = ExecutionMonitor.this.settings.onBlocked();

@@ -7,11 +7,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether an incarnation is active. It is active until it is stopped, is paused
- * for a move, loses its lease, or is superseded by a newer claim.
+ * Tracks whether an {@link Incarnation} is active. It is active until it is stopped,
+ * paused for a move, or <em>fenced</em>. Fenced means that it has permanently lost the
+ * right to run, for example because its lease has expired or a newer claim exists.
  * <p>
- * This class is thread-safe. Interrupting the child's thread and clearing its interrupt
- * status are mutually exclusive, so an interrupt never arrives late.
+ * This class is thread-safe. One lock guards both interrupting the child's thread and
+ * clearing its interrupt status. An interrupt that was meant for {@code run} therefore
+ * cannot arrive after the status has been cleared for the cleanup.
  */
 public final class ExecutionState {
 
@@ -27,7 +29,7 @@ public final class ExecutionState {
         /** The incarnation has to stop. */
         STOPPING,
 
-        /** The incarnation has returned without a stop request. */
+        /** The child has finished on its own, without a stop request. */
         ENDED
 
     }
@@ -36,7 +38,10 @@ public final class ExecutionState {
 
     private volatile Thread thread;
 
-    /** Starts a new main thread; set only while the incarnation has none. */
+    /**
+     * Starts a new main thread. Set only while the child has no main thread, see {@link
+     * #detach}.
+     */
     private @Nullable Supplier<Thread> reattach;
 
     private final Runnable onFenced;
@@ -46,10 +51,16 @@ public final class ExecutionState {
     /** Whether the incarnation has permanently lost the right to run, in any phase. */
     private volatile boolean fenced;
 
-    /** The {@link System#nanoTime()} at which this child's individual lease expires. */
+    /**
+     * The {@link System#nanoTime()} at which this child must stop even if the member's
+     * lease is still valid, or {@code null} if there is no such deadline.
+     */
     private volatile @Nullable Long limit;
 
-    /** The interrupt of an orderly stop or move, until the child has returned. */
+    /**
+     * The interrupt that is scheduled for an orderly stop or move. Cleared when the child
+     * returns from {@code run}.
+     */
     private @Nullable DeferredInterrupt pending;
 
     /** Whether the child's thread is in {@link #sleep}. */
@@ -84,8 +95,9 @@ public final class ExecutionState {
 
     /**
      * Return whether the incarnation still holds its claim, even if it has to stop. Once
-     * this method has returned {@code false}, it never returns {@code true} again. May
-     * block like {@link #isActive()}, and briefly if the child has to stop.
+     * this method has returned {@code false}, it never returns {@code true} again. If the
+     * lease has expired, this method blocks like {@link #isActive()}, but only briefly
+     * for a child that has to stop.
      */
     boolean holdsClaim() {
         return holdsClaim(true);
@@ -113,8 +125,8 @@ public final class ExecutionState {
     }
 
     /**
-     * Fence the incarnation and notify the coordinator, because the child's thread may be
-     * blocked and would not notice.
+     * Permanently revoke the child's right to run. Also notify the coordinator, because
+     * the child's thread may be blocked and would not notice.
      */
     private void fenceAndNotify() {
         boolean first;
@@ -136,7 +148,10 @@ public final class ExecutionState {
         return this.phase;
     }
 
-    /** Fence the incarnation. The caller is responsible for stopping it. */
+    /**
+     * Permanently revoke the child's right to run. The caller is responsible for stopping
+     * the child.
+     */
     synchronized void fence() {
         this.fenced = true;
     }
@@ -159,9 +174,10 @@ public final class ExecutionState {
     }
 
     /**
-     * Let the main thread of a child without {@code run} exit. A new one is started when
-     * the child has to pause or end.
-     * @return false if that is the case already
+     * Let the main thread exit, for a child that has no {@code run} method. A new main
+     * thread is started when the child has to pause or end.
+     * @return {@code false} if the child already has to pause or end, so the thread must
+     * stay
      */
     synchronized boolean detach(Supplier<Thread> reattach) {
         this.reattach = isRunning() ? reattach : null;
@@ -178,7 +194,7 @@ public final class ExecutionState {
         return start != null;
     }
 
-    /** End a child without {@code run} as if its {@code run} method had returned. */
+    /** End a child that has no {@code run} method, as if it had completed normally. */
     synchronized void complete() {
         if (isRunning()) {
             this.phase = Phase.ENDED;
@@ -229,16 +245,17 @@ public final class ExecutionState {
     }
 
     /**
-     * Return the remainder of the grace period, which is all of it unless an orderly stop
-     * is in progress.
+     * Return the remainder of the grace period during an orderly stop or move, and the
+     * full period otherwise.
      */
     synchronized Duration timeLeft(Duration shutdown) {
         return (this.pending != null) ? this.pending.timeLeft() : shutdown;
     }
 
     /**
-     * Sleep, ensuring that a deferred interrupt that targets the sleep cannot affect the
-     * code that follows.
+     * Sleep for the given duration. A {@link DeferredInterrupt} that is delivered just as
+     * the sleep ends is still thrown from this method, so that it cannot abort the code
+     * that follows.
      */
     void sleep(Duration duration) throws InterruptedException {
         if (Thread.currentThread() != this.thread) {
@@ -279,8 +296,9 @@ public final class ExecutionState {
 
     /**
      * Record that the {@code run} method has returned. Must be called on the child's
-     * thread. Clears the interrupt status, even if the child restored it, because the
-     * remaining calls and the cleanup have their own timeouts.
+     * thread. Also clears the interrupt status, even if the child has restored it. The
+     * remaining calls and the cleanup need no interrupt, because they have their own
+     * timeouts.
      */
     synchronized void returned() {
         if (this.phase == Phase.RUNNING) {

@@ -11,9 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotency key of a call, as it travels in the call's context.
- *
- * @param hash the first 128 bits of the SHA-256 of the method and the application's key
+ * The idempotency key of a call, in the form in which it is sent with the call.
+ * @param hash the first 128 bits of a SHA-256 hash over the method name and the
+ * application's key
  * @param sentAt when the first attempt was sent, by the caller's clock
  * @param retry whether an earlier attempt may have reached the child
  */

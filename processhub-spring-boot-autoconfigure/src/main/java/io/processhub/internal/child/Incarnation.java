@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One run of a child on its own thread, from the creation of its bean until it ends. The
- * methods that control an incarnation may be called from any thread and do not block.
+ * One execution of a child on this member, from the creation of its bean until the child
+ * ends. Each restart or migration creates a new incarnation. The methods that control an
+ * incarnation may be called from any thread and do not block.
  */
 final class Incarnation implements ChildInbox {
 
@@ -44,12 +45,15 @@ final class Incarnation implements ChildInbox {
 
     private static final LogRateLimiter activationFailures = new LogRateLimiter();
 
-    /** Events and scheduled methods have no caller that could time out. */
+    /**
+     * The timeout for event listeners and scheduled methods. It is practically infinite,
+     * because no caller waits for them.
+     */
     private static final long NO_TIMEOUT = Duration.ofDays(36_500).toNanos();
 
     /**
-     * The original start request. Its epoch and number identify the incarnation even
-     * after the claim has changed.
+     * The original start request. Its epoch and incarnation number identify this object
+     * even after the claim has changed.
      */
     private final Effect.StartChild start;
 
@@ -60,7 +64,8 @@ final class Incarnation implements ChildInbox {
     private final Predicate<ChildKey> claimed;
 
     /**
-     * A child without {@code run} has a live main thread only while it starts or ends.
+     * The main thread. If the child has no {@code run} method, this thread is alive only
+     * while the child starts or ends.
      */
     private volatile Thread thread;
 
@@ -93,7 +98,8 @@ final class Incarnation implements ChildInbox {
 
     /**
      * Create an incarnation that has not started.
-     * @param claimed whether the registry shows a claim of this member for a child
+     * @param claimed tests whether the registry shows that this member has claimed a
+     * child
      */
     Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans prewarmedBeans, Predicate<ChildKey> claimed) {
         this.claimed = claimed;
@@ -116,16 +122,18 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Notify the coordinator now: the child's thread may be blocked and would not notice
-     * that it was fenced, while the next call would close its mailbox.
+     * Notify the coordinator that the child may no longer run, so that it is stopped. The
+     * child's thread may be blocked and never notice. The child would then stay alive but
+     * accept no calls, because the next call closes its mailbox.
      */
     private void fenced() {
         this.host.signals().accept(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
     }
 
     /**
-     * Mark the child as ready for calls. Only the main thread counts, because called
-     * methods may use the context too.
+     * Mark the child as ready for calls when its main thread uses the {@code
+     * ChildContext}. Other threads are ignored, because their use does not show that
+     * {@code run} has initialized the child.
      */
     private void onContextUsed() {
         if (Thread.currentThread() == this.thread) {
@@ -147,8 +155,8 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Return the thread factory. A CPU-bound child gets platform threads, because it
-     * would monopolize one of the few carriers of virtual threads.
+     * Return the thread factory. A CPU-bound child gets platform threads, because as a
+     * virtual thread it would monopolize one of the few carrier threads.
      */
     private Threads threads(String name) {
         return this.host.types().isCpuBound(this.start.spec().type()) ? Threads.platform(name) : Threads.virtual(name);
@@ -167,14 +175,20 @@ final class Incarnation implements ChildInbox {
         return EntityKeys.isEntity(key()) ? this.host.types().idleTimeout(this.start.spec().type()) : null;
     }
 
-    /** The bean still has the deleted state, so it must not serve another call. */
+    /**
+     * Delete the entity and end this incarnation. The bean's fields still hold the
+     * deleted state, so the bean must not serve another call.
+     */
     private void delete() {
         this.acting.state().delete();
         this.mailbox.close();
         complete();
     }
 
-    /** End a child without {@code run} for good, which passivates an entity. */
+    /**
+     * End a child that has no {@code run} method, without a restart. For an entity, this
+     * completes the passivation.
+     */
     void complete() {
         this.executionState.complete();
     }
@@ -237,9 +251,9 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Start the thread once the state has been loaded. If the thread waited for the state
-     * itself, the stack memory used for the wait would be retained for as long as it
-     * runs.
+     * Start the child's thread once the state has been loaded. The thread does not wait
+     * for the state itself, because waiting would grow its stack, and the thread would
+     * keep that memory for as long as it runs.
      */
     void start() {
         CompletionStage<?> loaded = this.acting.prefetchState();
@@ -253,7 +267,8 @@ final class Incarnation implements ChildInbox {
                 this.thread.start();
             }
             catch (RuntimeException | Error ex) {
-                // The operating system may be unable to create another thread.
+                // Report the child as failed. The operating system may be unable to
+                // create another thread.
                 this.mailbox.close();
                 ended(reason(ex));
             }
@@ -266,8 +281,9 @@ final class Incarnation implements ChildInbox {
     }
 
     DeferredInterrupt deferredInterrupt() {
-        // A hot move without handover transfers the claim before the stop. That must not
-        // count as losing the claim.
+        // Treat the claim as lost only if this member still holds it now. A hot swap
+        // without handover transfers the claim before the stop, and that stop must remain
+        // orderly.
         boolean held = this.claimed.test(key());
         return new DeferredInterrupt(this.executionState, this.thread, this.context.spec().shutdown(),
                 () -> held && !this.claimed.test(key()));
@@ -292,7 +308,10 @@ final class Incarnation implements ChildInbox {
         begin();
     }
 
-    /** Offer the state to the surviving instance when this duplicate ends. */
+    /**
+     * Export the state when this incarnation ends, so that the child's copy on another
+     * member can merge it.
+     */
     void offerState() {
         this.offersState = true;
     }
@@ -389,8 +408,10 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Start the child, or continue with one that had no main thread.
-     * @return why it has ended, or null if it serves calls without a main thread
+     * Start the child, or continue a child whose previous main thread has exited because
+     * it has no {@code run} method.
+     * @return why the child has ended, or {@code null} if it keeps serving calls without
+     * a main thread
      */
     private @Nullable ExitReason work(ChildTypes.@Nullable Instance detached) {
         ChildTypes.Instance instance = detached;
@@ -417,7 +438,8 @@ final class Incarnation implements ChildInbox {
     }
 
     /**
-     * Open a child without {@code run} for calls, or handle the request to pause or end.
+     * Serve a child that has no {@code run} method: open its mailbox, or handle a request
+     * to pause or end.
      */
     private @Nullable ExitReason serve(ChildTypes.Instance instance, boolean resumed) throws InterruptedException {
         ExitReason reason = resumed ? returned(null) : null;
@@ -435,7 +457,8 @@ final class Incarnation implements ChildInbox {
     }
 
     private Thread reattach(ChildTypes.Instance instance) {
-        // Always virtual: starting it cannot fail for lack of native threads.
+        // Use a virtual thread even for a CPU-bound child, because starting one cannot
+        // fail for lack of native threads.
         this.thread = Threads.virtual(this.thread.getName()).newThread(() -> runMainThread(instance));
         this.thread.start();
         return this.thread;
@@ -457,8 +480,9 @@ final class Incarnation implements ChildInbox {
             this.host.timers().addAlarm(this);
         }
         this.initialized = instance;
-        // Introspect the class before reporting the start, which may stop an instance on
-        // another member. The first introspection is slow.
+        // Introspect the class now, because that is slow the first time. Reporting the
+        // start may stop the child on its previous member, so this one must be ready by
+        // then.
         ChildMethods.of(instance.type());
         this.host.signals().accept(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
     }
@@ -476,8 +500,9 @@ final class Incarnation implements ChildInbox {
     private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
         this.roles.end();
         this.mailbox.end(this.context.spec().shutdown());
-        // Without a quorum strategy, a fenced incarnation may hold state that the
-        // surviving instance has never seen.
+        // Send the state to the child's other copy for merging. Without a quorum
+        // strategy, do so also when a newer claim has replaced this one, because this
+        // bean may hold changes that the other copy has never seen.
         if (this.offersState || this.acting.state().isSuperseded() && !this.host.lease().isRequired()) {
             this.acting.state().offer(this.host.stateOffers());
         }
@@ -565,7 +590,10 @@ final class Incarnation implements ChildInbox {
         }
     }
 
-    /** An entity is not restarted: its next call, or its alarm, activates it again. */
+    /**
+     * Fail the queued calls of an entity that could not be activated. The entity is not
+     * restarted, because its next call or its alarm activates it again.
+     */
     private ExitReason activationFailed(Throwable ex) {
         String suppressed = activationFailures.next(this.start.spec().type(), ex, System.nanoTime());
         if (suppressed != null) {

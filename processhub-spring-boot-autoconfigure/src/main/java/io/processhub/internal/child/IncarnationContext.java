@@ -43,7 +43,10 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
      */
     private volatile ChildSpec spec;
 
-    /** Replaced as a whole, so that the role and the epoch change atomically. */
+    /**
+     * The current claim. It is replaced as a whole, so that the role and the epoch change
+     * atomically.
+     */
     private volatile Claim claim;
 
     private @Nullable Object args;
@@ -177,7 +180,11 @@ final class IncarnationContext implements ChildContext<@Nullable Object> {
         return Optional.ofNullable(this.acting.state().alarm());
     }
 
-    /** The changes of a call are confirmed together, by its {@link ReplyGate}. */
+    /**
+     * Wait for the store to confirm a change, unless the change was made during a call.
+     * {@link ReplyGate} confirms all changes of a call together, before the reply is
+     * sent.
+     */
     private void confirmUnlessInCall(ConfirmedWrites writes) {
         if (!this.main.isInCall()) {
             writes.confirm();

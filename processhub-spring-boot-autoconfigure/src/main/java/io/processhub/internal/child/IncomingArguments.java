@@ -33,7 +33,8 @@ public sealed interface IncomingArguments {
     ValueJson json();
 
     /**
-     * Return the arguments as values that are either immutable or private to the callee.
+     * Return the argument values. Each is either immutable or a copy that the caller
+     * cannot access.
      * @throws tools.jackson.core.JacksonException if an argument does not match its type
      */
     @Nullable Object[] values(Type[] types);

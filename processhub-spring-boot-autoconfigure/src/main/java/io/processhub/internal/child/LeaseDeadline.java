@@ -20,9 +20,10 @@ public final class LeaseDeadline {
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * The multiple of {@link #renewalTimeout} for which a child waits for its member to
-     * either renew the lease or stop the child. The decision takes half a lease duration
-     * once the hub's event loop runs, but the loop may be delayed.
+     * The multiple of {@link #renewalTimeout} for which a child with an expired lease
+     * waits. Within that time, the member either renews the lease or stops the child. The
+     * member normally decides within half a lease duration, but the hub's event loop may
+     * be delayed.
      */
     private static final int DECISION_TIMEOUT_FACTOR = 6;
 

@@ -10,11 +10,12 @@ import io.processhub.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event listener or scheduled method that is queued in a mailbox like a call. It acts
- * as the call's {@link CallReplies}, and is not redelivered to another incarnation.
- *
+ * An invocation of an event listener or scheduled method, queued in a child's mailbox
+ * like a call. It has no caller, so it implements {@link CallReplies} itself. If the
+ * child ends first, the task is dropped rather than delivered after the restart.
  * @param allowed whether the child has the active role
- * @param executed completed with whether the action was run
+ * @param executed completes with {@code true} if the action was run, and otherwise with
+ * {@code false}
  */
 record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allowed,
         CompletableFuture<Boolean> executed) implements CallReplies {
@@ -51,7 +52,10 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
         drop();
     }
 
-    /** Called only if the mailbox is full. */
+    /**
+     * Log and drop the task. The mailbox reports a result for a task only when it rejects
+     * the task because it is full.
+     */
     @Override
     public void completed(ChildKey key, long number, CallResult outcome) {
         CallFailures.log(key, this.operation,

@@ -40,7 +40,7 @@ final class MigrationPause {
 
     /**
      * Pause the incarnation unless the child is not ready to move. Does not block.
-     * @param frozen called once the child has been signaled to return
+     * @param frozen called once the child has been asked to return from {@code run}
      */
     void begin(Effect.FreezeChild freeze, Runnable frozen) {
         ChildState kept = this.state.get();
@@ -67,10 +67,13 @@ final class MigrationPause {
         }
     }
 
-    /** Signal the child to return. Does not block or run application code. */
+    /**
+     * Ask the child to return from {@code run}. Does not block or run application code.
+     */
     private void pause(Effect.FreezeChild freeze, Runnable frozen) {
         this.request = freeze;
-        // Read the mailbox first, because the child may quickly resume with a new one.
+        // Get the mailbox before pausing the child. If the move fails quickly, the child
+        // resumes with a new mailbox, which must not be closed.
         ChildMailbox mailbox = this.incarnation.mailbox();
         if (this.executionState.freeze(this.incarnation.deferredInterrupt())) {
             this.incarnation.frozen(mailbox);
@@ -85,7 +88,8 @@ final class MigrationPause {
     }
 
     /**
-     * Return whether the incarnation has neither ended nor resumed since this request.
+     * Return whether the child is still pausing for the given request, and has neither
+     * ended nor resumed.
      */
     boolean isPending(Effect.FreezeChild freeze) {
         return this.request == freeze && this.incarnation.isAlive()

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A future that detects when a child's thread blocks on it or on a future derived from
- * it. A child may call itself asynchronously, so only blocking indicates a possible
- * deadlock.
+ * it. Deadlock detection starts only then, because a call that no thread waits for cannot
+ * deadlock, even if a child calls itself.
  */
 final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 

@@ -85,8 +85,8 @@ public final class OutgoingCall {
     }
 
     /**
-     * Fail with these exceptions as their own type if the child throws them. Must be
-     * called before the call is sent.
+     * Declare the exception types that the caller receives unwrapped if the child throws
+     * them. Must be called before the call is sent.
      */
     public void expect(List<Class<?>> exceptions) {
         if (!exceptions.isEmpty()) {

@@ -9,9 +9,10 @@ import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**
- * Passivates one active entity. In turn with its calls, the entity's state is written;
- * then, if no call has arrived in the meantime, the incarnation completes. A call that
- * arrives later is returned to its caller, which activates the entity again. Thread-safe.
+ * Passivates one active entity. The passivation is queued in the entity's mailbox like a
+ * call. It writes the entity's state, and then ends the entity unless a call has arrived
+ * in the meantime. A call that arrives after the end is returned to the calling member,
+ * which activates the entity again. This class is thread-safe.
  */
 final class Passivation {
 
@@ -19,7 +20,10 @@ final class Passivation {
 
     private static final LogRateLimiter failures = new LogRateLimiter();
 
-    /** How long a new activation waits for the call that caused it. */
+    /**
+     * How long a newly activated entity is protected from passivation while its first
+     * call has not arrived.
+     */
     private static final long FIRST_CALL = Duration.ofSeconds(1).toNanos();
 
     private static final long RETRY_DELAY = Duration.ofSeconds(5).toNanos();
@@ -56,9 +60,10 @@ final class Passivation {
     }
 
     /**
-     * Start the passivation, unless the entity is needed. Called by one thread at a time;
-     * never blocks.
-     * @return whether it was started
+     * Start the passivation, unless the entity is busy, expects its first call, has a due
+     * alarm, or recently failed to passivate. Called by one thread at a time; never
+     * blocks.
+     * @return whether the passivation was started
      */
     boolean request(Instant now) {
         long nanos = System.nanoTime();

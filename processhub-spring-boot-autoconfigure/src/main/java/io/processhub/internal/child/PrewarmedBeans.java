@@ -82,8 +82,8 @@ final class PrewarmedBeans {
         try (ExecutionMonitor.Watch _ = this.monitor.watch(key, "the creation of its bean before a move")) {
             ChildSpec customized = this.types.customize(preparation.spec());
             ChildTypes.Instance instance = this.types.create(customized);
-            // The first introspection is slow, so do it while the old instance still
-            // runs.
+            // Introspect the class now, while the child still runs on its previous
+            // member, because that is slow the first time.
             ChildMethods.of(instance.type());
             if (instance.bean() instanceof Handover<?>) {
                 this.states.prepare(HandoverType.of(instance.type()).state());
@@ -161,7 +161,7 @@ final class PrewarmedBeans {
         }
     }
 
-    /** Destroy all prepared beans, including any that are prepared later. */
+    /** Destroy all prepared beans, including any that are prepared after this call. */
     void close() {
         this.closed = true;
         this.preparations.keySet().forEach(this::discard);

@@ -13,9 +13,11 @@ import io.processhub.internal.state.StateJournal.Admission;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds each reply of an incarnation until its saved changes are safe, and returns the
- * first reply when an idempotency key is repeated. A call that only reads is held too,
- * because it may have seen a change that is not safe yet. Thread-safe.
+ * Delays each reply of a child until the store has confirmed the child's saved changes. A
+ * call that only reads is delayed too, because it may have seen an unconfirmed change.
+ * <p>
+ * This class also detects repeated idempotency keys, and responds to such a call with the
+ * original reply. It is thread-safe.
  */
 final class ReplyGate {
 
@@ -48,23 +50,30 @@ final class ReplyGate {
         return this.lastUsedMillis;
     }
 
-    /** Return the same moment as a value of {@link System#nanoTime()}. */
+    /** Return when the latest call ended, as a value of {@link System#nanoTime()}. */
     long lastUsedNanos() {
         return this.lastUsedNanos;
     }
 
-    /** Restart the idle time. */
+    /** Record that the child was used just now, which restarts its idle timeout. */
     void touch() {
         this.lastUsedMillis = this.clock.millis();
         this.lastUsedNanos = System.nanoTime();
     }
 
-    /** Return a ticket for a call that has no idempotency key. */
+    /**
+     * Begin a call that has no idempotency key, and return the {@link Ticket} that
+     * confirms the call's writes.
+     */
     Ticket ticket() {
         return new Ticket(this.writes.get(), null);
     }
 
-    /** Return the ticket with which to execute a call, or null if this method replied. */
+    /**
+     * Begin a call, checking its idempotency key if it has one.
+     * @return the {@link Ticket} that confirms the call's writes, or {@code null} if the
+     * call must not be executed and has already received a response
+     */
     @Nullable Ticket admit(IncomingCall call) {
         IdempotencyKey key = IdempotencyKey.read(call.context());
         if (key == null) {
@@ -111,7 +120,10 @@ final class ReplyGate {
         return new CallResult.Serialized(text);
     }
 
-    /** The permission to execute one call. It does not retain the call's arguments. */
+    /**
+     * Tracks one executing call, and delays its reply until the child's writes are
+     * confirmed. It holds no reference to the call's arguments.
+     */
     final class Ticket {
 
         private final @Nullable ConfirmedWrites writes;
@@ -143,13 +155,15 @@ final class ReplyGate {
             }
             CallMessage.Failure failure = (result instanceof CallResult.Failed failed) ? failed.failure() : null;
             byte[] reply = (failure != null && failure.reason() == Reason.CHILD_STOPPED) ? null : encode(result, json);
-            // A business exception is a reply. Any other failure may be temporary.
+            // Treat an exception that the method declares as a final reply. Any other
+            // failure may be temporary, so a retry may execute the call again.
             boolean repeatable = failure != null && failure.exception() == null;
             this.writes.write((journal) -> journal.finish(call, reply, repeatable));
         }
 
         /**
-         * Wait until the result may be sent; return it, or the failure to send instead.
+         * Wait until the store has confirmed the saved changes.
+         * @return the given result, or a failure if the changes were not confirmed
          */
         CallResult release(CallResult result) {
             touch();
@@ -165,14 +179,15 @@ final class ReplyGate {
         }
 
         /**
-         * Wait until the saved changes are safe.
-         * @throws ChildStateException if they are not
+         * Wait until the store has confirmed the saved changes.
+         * @throws ChildStateException if they are not confirmed
          */
         void confirm() {
             if (this.writes != null) {
                 this.writes.confirm();
             }
-            // A replica may have been promoted during the call.
+            // If the replica was promoted during the call, it now has a different writer.
+            // Confirm that writer's changes too.
             ConfirmedWrites current = ReplyGate.this.writes.get();
             if (current != null && current != this.writes) {
                 current.confirm();

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Notifies one incarnation of its roles, in order and one at a time. The initial role is
- * delivered before the {@code run} method starts, and later roles concurrently with it.
- * This class is thread-safe, and holds no lock while it invokes the child.
+ * Invokes a child's {@code onRole} method for each role change, in order and one at a
+ * time. The initial role is delivered before the {@code run} method starts. Subsequent
+ * roles are delivered while that method runs. This class is thread-safe, and holds no
+ * lock while it invokes the child.
  */
 final class RoleNotifier {
 
@@ -106,7 +107,10 @@ final class RoleNotifier {
         }
     }
 
-    /** Close this instance and wait indefinitely for a delivery in progress to end. */
+    /**
+     * Stop delivering notifications, and wait indefinitely for a delivery in progress to
+     * end.
+     */
     synchronized void end() {
         close();
         while (this.notifyingThread != null && this.notifyingThread != Thread.currentThread()

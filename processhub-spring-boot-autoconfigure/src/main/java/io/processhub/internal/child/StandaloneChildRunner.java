@@ -196,8 +196,8 @@ public final class StandaloneChildRunner {
     /** Expire the child's lease without interrupting the child. */
     public synchronized void loseLease() {
         this.leaseLost = true;
-        // Use the child's individual limit, because it would wait for a renewal of the
-        // member's lease.
+        // Expire the child's own deadline instead of the member's lease. If the member's
+        // lease expired, the child would wait for a renewal.
         this.incarnation.claim().limit(this.claim.epoch(), this.clock.instant());
     }
 
@@ -317,7 +317,8 @@ public final class StandaloneChildRunner {
         }
 
         /**
-         * Called when the child's role has changed, which completes the pending future.
+         * Complete the future of {@link #changeRole}. This method is called whenever the
+         * child's role has changed.
          */
         @Override
         public boolean signals(Role role) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Adapts a {@link Handover} bean to serialized state, and applies a timeout to the
- * callbacks that are invoked for a move. This class is as thread-safe as the bean.
+ * Converts the state of a {@link Handover} bean to and from bytes. Also applies a timeout
+ * to the bean's callbacks during a move. This class is as thread-safe as the bean.
  */
 final class StatefulBean {
 
@@ -170,8 +170,8 @@ final class StatefulBean {
                 answer.completeExceptionally(ex);
             }
         });
-        // The task usually completes during the yield. That avoids a timed wait, which
-        // would wake a timer thread twice.
+        // Yield first, because the task usually completes meanwhile. The timed wait below
+        // then returns at once, instead of waking a timer thread twice.
         Thread.yield();
         try {
             return answer.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);

@@ -4,8 +4,9 @@ import java.util.List;
 
 /**
  * Classifies what a thread is doing, based on its stack trace. An interrupt is safe only
- * while the thread is idle: it closes the socket on which a virtual thread is blocked,
- * and for a thread that is not waiting it remains pending until the next I/O operation.
+ * while the thread is idle. If a virtual thread is blocked on a socket, an interrupt
+ * closes that socket. If a thread is computing, the interrupt remains pending and aborts
+ * its next I/O operation.
  */
 enum ThreadActivity {
 
@@ -24,7 +25,10 @@ enum ThreadActivity {
 
     private static final List<String> JDK_IO = List.of("sun.nio.", "sun.net.", "java.net.", "jdk.internal.net.");
 
-    /** Pools and clients that park their caller while another thread does the I/O. */
+    /**
+     * Class name prefixes of connection pools and clients that park their caller while
+     * another thread does the I/O.
+     */
     private static final List<String> CLIENTS = List.of("com.zaxxer.hikari.", "org.apache.commons.pool2.",
             "org.apache.tomcat.jdbc.", "oracle.ucp.", "org.postgresql.", "org.springframework.http.client.",
             "org.apache.hc.", "org.eclipse.jetty.client.", "okhttp3.", "io.grpc.", "io.lettuce.", "com.mongodb.",
@@ -63,7 +67,10 @@ enum ThreadActivity {
                 || method.equals("join") && !frame.getClassName().equals(Thread.class.getName());
     }
 
-    /** A server that waits for its next connection has nothing in progress. */
+    /**
+     * Return whether the thread waits for an incoming connection. That counts as idle,
+     * because no request is in progress.
+     */
     private static boolean isAccepting(StackTraceElement[] stack) {
         for (StackTraceElement frame : stack) {
             if (isIn(JDK_IO, frame) && frame.getMethodName().equals("accept")) {

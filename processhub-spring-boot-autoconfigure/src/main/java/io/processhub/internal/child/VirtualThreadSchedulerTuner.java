@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps virtual threads running when CPU-bound or pinned threads occupy all carriers.
- * Responses, timeouts and all other children depend on virtual threads.
+ * Keeps virtual threads running when CPU-bound or pinned threads occupy all carrier
+ * threads ("carriers"). Without a free carrier, responses, timeouts and all other
+ * children would stall, because they run on virtual threads.
  * <p>
  * The tuner gradually raises the scheduler's parallelism until other threads run again,
  * and lowers it when the extra carriers are no longer needed. A single platform thread
@@ -31,7 +32,8 @@ public final class VirtualThreadSchedulerTuner {
     private static final Duration INTERVAL = Duration.ofMillis(100);
 
     /**
-     * The number of consecutive checks with a spare carrier after which one is removed.
+     * The number of consecutive checks that must find a spare carrier thread before one
+     * is removed.
      */
     private static final int IDLE_CHECKS_BEFORE_SHRINK = 50;
 
@@ -39,8 +41,8 @@ public final class VirtualThreadSchedulerTuner {
     private static final int MAX_ADDED_PER_STEP = 4;
 
     /**
-     * The maximum total number of added carriers. More would not help, whatever the
-     * cause.
+     * The maximum total number of added carrier threads. If this many do not end the
+     * starvation, more would not either.
      */
     private static final int MAX_ADDED_CARRIERS = 64;
 
@@ -52,10 +54,16 @@ public final class VirtualThreadSchedulerTuner {
 
     private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
 
-    /** The hubs that forbid changes to the scheduler, which all hubs share. */
+    /**
+     * The hubs that forbid adding carrier threads. One is enough to prevent it, because
+     * all hubs share the JVM's scheduler.
+     */
     private final Set<Object> vetoes = ConcurrentHashMap.newKeySet();
 
-    /** The JDK enforces this limit only on the initial parallelism. */
+    /**
+     * The configured maximum number of carrier threads. This class enforces it, because
+     * the JDK applies it only to the initial parallelism.
+     */
     private final int maxPoolSize = Integer.getInteger("jdk.virtualThreadScheduler.maxPoolSize", Integer.MAX_VALUE);
 
     private volatile boolean starved;
@@ -80,12 +88,15 @@ public final class VirtualThreadSchedulerTuner {
         }
     }
 
-    /** Return whether carriers are starved or extra carriers are still in use. */
+    /**
+     * Return whether virtual threads are waiting in vain for a carrier thread, or added
+     * carrier threads are still in use.
+     */
     boolean isShortOfCarriers() {
         return this.addedCarriers > 0 || this.starved;
     }
 
-    /** Add no carriers until the veto is withdrawn. */
+    /** Add no carrier threads until the given hub calls {@link #withdrawVeto}. */
     void veto(Object hub) {
         this.vetoes.add(hub);
     }
@@ -130,9 +141,10 @@ public final class VirtualThreadSchedulerTuner {
                 }
                 boolean ranNow = progressing || progressed;
                 progressed = false;
-                // Require two consecutive stalls, because a single one may be due to
-                // garbage collection or a busy machine. A carrier added for that would
-                // remain, and compete with the others, for as long as there is work.
+                // Add carrier threads only after two consecutive checks without progress.
+                // A single one may be due to garbage collection or a busy machine. A
+                // needlessly added carrier would compete with the others for as long as
+                // there is work.
                 adapt(ranNow || ranBefore);
                 ranBefore = ranNow;
                 this.tasks.forEach(Runnable::run);
@@ -176,10 +188,10 @@ public final class VirtualThreadSchedulerTuner {
     }
 
     /**
-     * Force the scheduler to create the additional carriers that it is allowed. It
-     * creates one only when a task is submitted to a queue that is empty or full. No
-     * queue becomes empty while all carriers are occupied, so fill one with no-op
-     * threads.
+     * Force the scheduler to create the carrier threads that its raised parallelism
+     * allows. The scheduler creates one only when a task is submitted to a queue that is
+     * empty or full. No queue becomes empty while all carriers are occupied, so this
+     * method fills a queue with no-op threads.
      */
     private static void nudge() {
         VirtualThreadSchedulerMXBean scheduler = scheduler();
