@@ -31,7 +31,10 @@ final class CallLane {
 
     private static final int MAX_BATCH_CALLS = 1_000;
 
-    /** The argument length at which a batch is closed, to avoid very large messages. */
+    /**
+     * The total length of JSON arguments at which a batch takes no more calls, to avoid
+     * very large messages.
+     */
     private static final int MAX_BATCH_LENGTH = 256 * 1024;
 
     /** The maximum number of consecutive redirects to follow without a delay. */
@@ -57,6 +60,11 @@ final class CallLane {
 
     private Set<Long> callsInFlight = Set.of();
 
+    /**
+     * Sent with each batch, and increased whenever the target returns calls that it had
+     * accepted. It lets the target reject batches that were sent before this member
+     * received those calls.
+     */
     private long round;
 
     /** The time at which {@link #sentTo} was first seen to be down, or 0 if it is up. */
@@ -84,7 +92,10 @@ final class CallLane {
     record Batch(MemberId target, long number, long round, Map<Long, OutgoingCall> calls) {
     }
 
-    /** Return the counter of the bytes in this queue's incomplete calls. */
+    /**
+     * Return the counter of the total size, in bytes, of this queue's calls that have not
+     * completed.
+     */
     AtomicLong pendingBytes() {
         return this.pendingBytes;
     }
@@ -158,7 +169,10 @@ final class CallLane {
         this.notBefore = now + RETRY_DELAY;
     }
 
-    /** Return whether the caller may request an activation, because none is in flight. */
+    /**
+     * Mark a request to activate the entity as in flight.
+     * @return {@code false} if one is in flight already, so no other should be sent
+     */
     synchronized boolean beginActivation() {
         boolean first = !this.activating;
         this.activating = true;
@@ -176,7 +190,10 @@ final class CallLane {
         }
     }
 
-    /** Count a batch that came back without a redirect; true about twice a second. */
+    /**
+     * Count a batch that was returned without naming another member to try.
+     * @return {@code true} for every 25th such batch, which is about twice a second
+     */
     synchronized boolean isBouncing() {
         return ++this.bounces % 25 == 0;
     }
@@ -245,8 +262,9 @@ final class CallLane {
     }
 
     /**
-     * Remove and return the calls that were sent to a member that has been down for some
-     * time. The delay lets responses arrive that the member sent before it left.
+     * Remove and return the sent calls if their target member has been down for {@link
+     * #LATE_RESPONSE_TIMEOUT}. The delay allows for responses that the member sent just
+     * before it left.
      */
     synchronized List<OutgoingCall> abandoned(Predicate<MemberId> here, long now) {
         if (this.sent.isEmpty() || this.sentTo == null || here.test(this.sentTo)) {

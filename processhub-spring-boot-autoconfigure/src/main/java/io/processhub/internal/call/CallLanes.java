@@ -72,8 +72,9 @@ final class CallLanes implements CallReplies {
     }
 
     /**
-     * Limit the calls that accumulate while their child is moving or unreachable. One
-     * child may use half of the limit, and one call to each child is always accepted.
+     * Count a call against the size limit for pending calls, or fail the call if it does
+     * not fit. Calls accumulate while their child is moving or unreachable. The calls to
+     * one child may use half of the limit. One call to each child is always accepted.
      */
     private boolean reserve(CallLane lane, OutgoingCall call) {
         long size = call.size();
@@ -120,11 +121,15 @@ final class CallLanes implements CallReplies {
         }
     }
 
-    /** Activate an entity, unless a request of this lane is in flight already. */
+    /**
+     * Request the activation of an entity, unless this member's previous request is still
+     * in flight.
+     */
     private void activate(ChildKey key, CallLane lane) {
         if (lane.beginActivation()) {
             this.routes.activator().apply(key).whenComplete((claim, failure) -> {
-                // After a failure, the next sweep tries again.
+                // After a failure, the calls stay queued, and sweep() requests the
+                // activation again.
                 lane.endActivation(claim, (failure != null) ? FailureText.withRoot(failure) : null);
                 sendReady(key, lane);
             });
@@ -213,7 +218,9 @@ final class CallLanes implements CallReplies {
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
             if (holder == null && EntityKeys.isEntity(key) && lane.isBouncing()) {
-                // The view may have missed the entity's short-lived tombstone.
+                // Calls keep being returned, so request an activation. The entity may
+                // have been passivated without this member's view noticing, because the
+                // registry keeps the record of a removal only briefly.
                 activate(key, lane);
             }
             sendReady(key, lane);

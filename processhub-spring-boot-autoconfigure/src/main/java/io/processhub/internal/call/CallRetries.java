@@ -50,7 +50,11 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
         });
     }
 
-    /** A retry that was not executed says nothing about the attempts before it. */
+    /**
+     * Return the exception to report when a retry fails. Even if the retry was not
+     * executed, a previous attempt may have been, so the outcome is then reported as
+     * unknown.
+     */
     private static ChildCallException afterRetry(ChildCallException last, ChildCallException earlier) {
         return switch (last.reason()) {
             case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD ->

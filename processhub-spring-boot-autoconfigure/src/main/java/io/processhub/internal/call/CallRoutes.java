@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target member of a call from this member's view of the registry.
- *
  * @param self this member
  * @param members supplies the current members
  * @param quorum whether this member has a quorum
  * @param registry reads a record from the registry map, because a caller may learn of a
  * new child before the local view does
- * @param activator activates an entity, and returns its claim if the view may lack it
+ * @param activator activates an entity; returns the entity's claim if the local view
+ * might not contain it yet
  */
 public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
@@ -92,7 +92,8 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
     }
 
     /**
-     * Return the cluster node of a member, or {@code null} if it is not a current member.
+     * Return the identifier to which cluster messages for a member are sent, or {@code
+     * null} if the member is not in the hub.
      */
     @Nullable String node(MemberId id) {
         for (Member member : this.members.get()) {

@@ -16,10 +16,9 @@ import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextHolder;
 
 /**
- * Carries the name and authorities of a Spring Security caller in the context of a call.
- * Local calls use the same text form as remote ones, so a child sees the same
- * authentication wherever it runs. Credentials, details and the principal object are
- * never copied.
+ * Sends the name and authorities of a Spring Security caller along with a call. Local
+ * calls use the same text form as remote ones, so a child sees the same authentication
+ * wherever it runs. Credentials, details and the principal object are never copied.
  */
 final class CallerAuthentication {
 
@@ -41,7 +40,8 @@ final class CallerAuthentication {
             return;
         }
         context.put(NAME, String.valueOf(caller.getName()));
-        // Without the kind, an anonymous caller would pass isAuthenticated().
+        // Record the kind of authentication. Otherwise, an anonymous caller would pass an
+        // isAuthenticated() rule in the child.
         context.put(KIND, TRUST.isAnonymous(caller) ? "anonymous" : TRUST.isRememberMe(caller) ? "remembered" : "full");
         int count = 0;
         for (GrantedAuthority authority : caller.getAuthorities()) {
@@ -52,7 +52,10 @@ final class CallerAuthentication {
         }
     }
 
-    /** Authenticate the current thread, which executes only this call. */
+    /**
+     * Set the caller's authentication on the current thread. It never has to be cleared,
+     * because the thread executes only this call.
+     */
     static void apply(Map<String, String> context) {
         String name = context.get(NAME);
         if (name == null) {

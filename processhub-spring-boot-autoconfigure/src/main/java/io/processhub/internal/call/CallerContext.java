@@ -15,17 +15,16 @@ import org.slf4j.MDC;
 import org.springframework.util.ClassUtils;
 
 /**
- * A {@link ChildObserver} decorator that propagates the caller's thread context to the
- * child's method: the MDC, values registered with Micrometer Context Propagation and,
- * optionally, the authentication. Strings are also sent to other members; other objects
- * are available only within the caller's JVM.
- *
+ * A {@link ChildObserver} decorator that propagates the caller's thread-local values to
+ * the child's method. These are the MDC, values registered with Micrometer Context
+ * Propagation and, optionally, the authentication. Strings are also sent to other
+ * members. Other objects are available only within the caller's JVM.
  * @param observer the delegate
  * @param authenticates whether the caller's name and authorities are propagated
- * @param localObjects the context objects of the incomplete calls that were made in this
- * JVM
- * @param id distinguishes this instance's calls from those of other members
- * @param calls the counter that generates the keys of {@code here}
+ * @param localObjects the propagated objects of each call from this JVM, kept until the
+ * call completes
+ * @param id distinguishes this member's calls from those of other members
+ * @param calls the counter that generates the keys of {@code localObjects}
  */
 public record CallerContext(ChildObserver observer, boolean authenticates,
         Map<String, Map<Object, Object>> localObjects, UUID id, AtomicLong calls) implements ChildObserver {

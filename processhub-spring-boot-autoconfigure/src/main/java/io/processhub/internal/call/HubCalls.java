@@ -55,7 +55,10 @@ public final class HubCalls implements ChildClient.Caller {
 
     private static final Type[] MESSAGE = { Object.class };
 
-    /** The timeout for merging a duplicate's state into the surviving instance. */
+    /**
+     * The timeout for merging the state of a child's stopped copy into the copy that
+     * keeps running.
+     */
     private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final ChildClient.Signature MERGE = new ChildClient.Signature(ChildMethods.MERGE,
@@ -113,8 +116,8 @@ public final class HubCalls implements ChildClient.Caller {
     }
 
     /**
-     * Schedule a sweep unless one is already scheduled. Sweeps run only while calls are
-     * pending.
+     * Schedule the next check for calls to retry, time out or acknowledge, unless one is
+     * already scheduled. These checks run only while calls are pending.
      */
     private void scheduleSweep() {
         if (!this.sweepScheduled.getAndSet(true)) {
@@ -153,7 +156,10 @@ public final class HubCalls implements ChildClient.Caller {
         this.sweeper.shutdownNow();
     }
 
-    /** Return the recipient of replies for the given call or batch number. */
+    /**
+     * Return the object that tracks the given call or batch. Negative numbers belong to
+     * calls to a specific replica.
+     */
     private CallReplies repliesFor(long number) {
         return (number < 0) ? this.replicas : this.lanes;
     }
@@ -255,8 +261,8 @@ public final class HubCalls implements ChildClient.Caller {
     }
 
     /**
-     * Send a duplicate instance's state to the surviving instance for merging. Does not
-     * block.
+     * Send the state of a child's stopped copy to the copy that keeps running, which
+     * merges it. Does not block.
      */
     public void merge(ChildKey key, byte[] state) {
         call(key, MERGE, new Object[] { state }, MERGE_TIMEOUT).whenComplete((merged, failure) -> {
@@ -318,7 +324,8 @@ public final class HubCalls implements ChildClient.Caller {
 
     /**
      * Send a deadlock detection message, bypassing the call queues on both members.
-     * @param replica the target member, or {@code null} for that of the active replica
+     * @param replica the target member, or {@code null} to use the member of the active
+     * replica
      */
     private void sendControl(ChildKey key, @Nullable MemberId replica, String method, Map<String, String> context) {
         MemberId target = (replica == null && this.routes.find(key, null) instanceof CallRoutes.Route.To to)
@@ -333,7 +340,10 @@ public final class HubCalls implements ChildClient.Caller {
         }
     }
 
-    /** Sends messages to one node. Senders for the same node are equal. */
+    /**
+     * Sends messages to one member. Two senders for the same member are equal, so that
+     * returned calls can be grouped by caller.
+     */
     private final class Sender implements Consumer<CallMessage> {
 
         private final String node;

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers calls to the mailboxes of local children. A caller's view may be out of date,
- * so calls to a child that does not run on this member are returned together with the
- * child's current holder. This class is thread-safe and never blocks.
+ * so the child might not run on this member. Its calls are then returned to the caller,
+ * together with the claim that shows where the child runs. This class is thread-safe and
+ * never blocks.
  */
 public final class IncomingCalls {
 
@@ -41,8 +42,8 @@ public final class IncomingCalls {
     private final ValueJson json;
 
     /**
-     * A barrier for each caller whose calls were returned, until it calls again in a
-     * newer round.
+     * The {@link Barrier} for each caller whose calls were returned. It is removed when a
+     * batch is accepted that the caller sent after receiving those calls.
      */
     private final Map<Caller, Barrier> barriers = new ConcurrentHashMap<>();
 
@@ -72,9 +73,10 @@ public final class IncomingCalls {
     }
 
     /**
-     * Rejects calls of the given round and earlier rounds. The caller sent them before it
-     * knew that earlier calls had been returned, so they could overtake the returned
-     * calls.
+     * Rejects the batches that a caller sent before it learned that some of its calls had
+     * been returned. Those batches would otherwise overtake the returned calls.
+     * @param round the highest {@link CallMessage.Calls#round()} to reject
+     * @param since the {@link System#nanoTime()} at which the calls were returned
      */
     private record Barrier(long round, long since) {
     }
@@ -111,8 +113,9 @@ public final class IncomingCalls {
             CallReplies replies) {
         Caller from = new Caller(caller, key);
         ChildMailbox mailbox = this.mailboxes.find(key, batch < 0);
-        // Read the barrier after the mailbox: an old mailbox returns its calls, and so
-        // sets the barrier, before the next mailbox exists.
+        // Look up the mailbox first and the barrier second. A closing mailbox sets the
+        // barrier before the next mailbox exists, so this order cannot find the new
+        // mailbox and miss the barrier.
         Barrier barrier = this.barriers.get(from);
         if (mailbox != null && batch < 0 && calls.getFirst().isControl()) {
             calls.forEach(mailbox::control);

@@ -17,19 +17,21 @@ import org.slf4j.Logger;
 final class PropagatedValues {
 
     /**
-     * Excluded because an observation belongs to the thread that started it. It is
-     * propagated as trace context instead.
+     * The key of Micrometer's current observation. It is not copied, because an
+     * observation belongs to the thread that started it. The trace context is propagated
+     * instead.
      */
     private static final String OBSERVATION = "micrometer.observation";
 
     /**
-     * Matches the keys of Spring Security's accessors, which are excluded because the
-     * security context holds credentials. {@link CallerAuthentication} replaces them for
-     * local and remote calls alike.
+     * The text that identifies the keys of Spring Security's accessors. Their values are
+     * not copied, because the security context holds credentials. {@link
+     * CallerAuthentication} propagates the caller's identity instead, for both local and
+     * remote calls.
      */
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContext";
 
-    /** The MDC, which {@link CallerContext} copies as text. */
+    /** The key of the MDC, which {@link CallerContext} copies as text. */
     private static final String MDC = "slf4j";
 
     private static final Logger log = EscapingLogger.of(PropagatedValues.class);
@@ -58,7 +60,10 @@ final class PropagatedValues {
         return values;
     }
 
-    /** Set the given values on the current thread, which executes only one call. */
+    /**
+     * Set the given values on the current thread. They never have to be cleared, because
+     * the thread executes only one call.
+     */
     static void set(Map<Object, Object> values) {
         if (!values.isEmpty()) {
             for (ThreadLocalAccessor<?> accessor : ContextRegistry.getInstance().getThreadLocalAccessors()) {

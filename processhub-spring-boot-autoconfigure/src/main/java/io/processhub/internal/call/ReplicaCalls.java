@@ -16,9 +16,9 @@ import io.processhub.internal.child.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks calls that are addressed to a specific replica, regardless of its role. Each is
- * sent once and does not follow the child when it moves. These calls have negative
- * numbers, which distinguish them from those of {@link CallLanes}.
+ * Tracks calls that are addressed to a specific replica, regardless of its role. Each
+ * call is sent once and does not follow the child when it moves. These calls have
+ * negative numbers, whereas the ordinary calls in {@link CallLanes} have positive ones.
  */
 final class ReplicaCalls implements CallReplies {
 

@@ -19,7 +19,7 @@ final class EventQueue implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(EventQueue.class);
 
-    /** About 20 MB of events. */
+    /** The maximum number of queued events. A full queue occupies about 20 MB. */
     private static final int CAPACITY = 50_000;
 
     private static final long LAST_EVENTS_SECONDS = 1;
@@ -32,7 +32,11 @@ final class EventQueue implements AutoCloseable {
 
     private final AtomicLong dropped = new AtomicLong();
 
-    /** Create a queue, named after its subscribers in thread names and log messages. */
+    /**
+     * Create a queue.
+     * @param name what thread names and log messages call the subscribers, such as
+     * "hooks"
+     */
     EventQueue(String name) {
         this(name, CAPACITY, Duration.ofSeconds(10));
     }
@@ -66,7 +70,10 @@ final class EventQueue implements AutoCloseable {
         }
     }
 
-    /** Use a new thread for each event, so that no thread-local values carry over. */
+    /**
+     * Deliver one event and wait for the delivery to end. Each event gets a new thread,
+     * so that no thread-local values carry over.
+     */
     private void deliver(Runnable delivery) {
         Thread thread = Threads.virtual("processhub-" + this.name).start(delivery);
         try {

@@ -20,8 +20,9 @@ import org.springframework.core.ResolvableType;
 
 /**
  * Publishes the hub's events as Spring application events, in order and asynchronously. A
- * listener that is slow or throws affects only the listeners after it. High-volume events
- * are published only if the context has a listener for them at startup.
+ * listener that is slow or throws an exception affects the listeners after it, but never
+ * the hub. High-volume events are published only if the application context has a
+ * listener for them at startup.
  */
 public final class EventRelay implements HubListener, SmartInitializingSingleton, DisposableBean {
 
@@ -65,8 +66,8 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     }
 
     /**
-     * Return whether the context or an ancestor has a listener for the event type or a
-     * supertype. Listeners that accept any object do not count.
+     * Return whether the application context or an ancestor has a listener for the event
+     * type or a supertype. Listeners that accept any object do not count.
      */
     private static boolean hasListener(@Nullable ApplicationContext context, Class<?> kind) {
         return context != null && (hasListener(context.getParent(), kind)
@@ -103,7 +104,8 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     }
 
     /**
-     * Log the stack trace only once, because a listener tends to fail for every child.
+     * Log a listener's failure. Only the first failure includes the stack trace, because
+     * a listener tends to fail for every child.
      */
     private void warn(ProcessHubEvent event, Throwable failure) {
         if (this.failed) {
@@ -119,7 +121,10 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
         this.events.close();
     }
 
-    /** A payload type that only listeners for any object support. */
+    /**
+     * An event type that is never published. A listener that supports it must be one that
+     * accepts any object.
+     */
     private static final class Unrelated {
 
     }

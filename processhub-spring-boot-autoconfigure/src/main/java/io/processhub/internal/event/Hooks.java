@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 
 /**
  * Delivers the hub's events to hooks asynchronously, in order of priority. A slow hook
- * delays the others once, by at most the timeout.
+ * delays the other hooks for at most the timeout. After that, its events are queued
+ * separately until it has caught up.
  */
 public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
@@ -47,8 +48,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     @Override
     public synchronized void register(Hook<?> hook) {
         if (find(hook.id()) != null) {
-            throw new IllegalArgumentException(
-                    "hook id: '" + hook.id() + "' (expected: an ID that is not already registered)");
+            throw new IllegalArgumentException("hook id: '" + hook.id()
+                    + "' is already registered. Use a different ID, or cancel the existing hook first.");
         }
         List<Registration<?>> more = new ArrayList<>(this.registrations);
         more.add(new Registration<>(hook));
@@ -141,8 +142,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
         /**
          * Deliver an event if the hook subscribes to it, and interrupt the hook if it
-         * does not return in time. While the hook is behind, queue the event without
-         * waiting.
+         * does not return in time. If the hook is still handling a previous event, queue
+         * this one and return without waiting.
          * @throws InterruptedException if the hub has shut down
          */
         void deliver(ProcessHubEvent event, Duration timeout) throws InterruptedException {
@@ -188,7 +189,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         }
 
         /**
-         * Log the stack trace only once, because a hook tends to fail for every child.
+         * Count and log a hook's failure. Only the first failure includes the stack
+         * trace, because a hook tends to fail for every child.
          */
         private void fail(ProcessHubEvent event, String problem, @Nullable Throwable failure) {
             if (this.failures.getAndIncrement() == 0) {

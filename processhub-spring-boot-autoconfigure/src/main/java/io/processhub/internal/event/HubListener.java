@@ -12,8 +12,9 @@ import io.processhub.ProcessHubEvent;
 public interface HubListener extends Consumer<ProcessHubEvent> {
 
     /**
-     * Return whether a type of high-volume event has a subscriber. Called before each
-     * such event, which is not created otherwise.
+     * Return whether any subscriber wants events of the given type. The hub checks this
+     * before each high-volume event, and does not create the event if there is no
+     * subscriber.
      */
     default boolean wants(Class<? extends ProcessHubEvent> kind) {
         return true;

@@ -18,10 +18,10 @@ import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the checkpoints of a child's incarnations under one claim. Only the latest
- * unwritten checkpoint is retained, and a background thread runs for as long as there is
- * one. A synchronous write needs no background thread unless it has to be retried. This
- * class is thread-safe.
+ * Writes a child's checkpoints under one claim, even across restarts of the child. Only
+ * the latest unwritten checkpoint is retained, and a background thread runs until it is
+ * written. A synchronous write needs no background thread unless it has to be retried.
+ * This class is thread-safe.
  */
 public final class CheckpointWriter {
 
@@ -52,7 +52,10 @@ public final class CheckpointWriter {
 
     private boolean writing;
 
-    /** Whether the last write had no valid response, so the store may still apply it. */
+    /**
+     * Whether the last write failed or timed out, in which case the store may still apply
+     * it.
+     */
     private boolean uncertain;
 
     private boolean refused;
@@ -61,13 +64,13 @@ public final class CheckpointWriter {
 
     private long leftAt;
 
-    /** The number of the latest state that was put. */
+    /** The sequence number of the most recently queued state. */
     private long sequence;
 
-    /** The number of the latest state that must be confirmed. */
+    /** The sequence number of the latest state that must be confirmed. */
     private long required;
 
-    /** The number of the latest state that the store has confirmed. */
+    /** The sequence number of the latest state that the store has confirmed. */
     private long confirmed;
 
     private volatile @Nullable Throwable lastFailure;
@@ -84,12 +87,13 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Attach a new incarnation.
-     * @param version the version of the state in the store
-     * @param allowed whether the incarnation may write; may block briefly
+     * Start writing for a child that has just started or restarted.
+     * @param version the version of the state that the child loaded from the store
+     * @param allowed whether the child may write; may block briefly
      * @param whenRefused called once with the newer epoch if another claim owns the child
-     * @return a checkpoint of an earlier incarnation that is newer than {@code version},
-     * whether or not it has been written since, or {@code null} if there is none
+     * @return a checkpoint from before the restart that is newer than the loaded state,
+     * or {@code null} if there is none; it may have been written since the state was
+     * loaded
      */
     public synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
         this.allowed = allowed;
@@ -108,7 +112,10 @@ public final class CheckpointWriter {
         startWriterIfNeeded();
     }
 
-    /** Queue a state whose write, or that of a later state, must be confirmed. */
+    /**
+     * Queue a state that the store must confirm. If another state replaces it in the
+     * queue, the confirmation of that state counts for both.
+     */
     public synchronized void putForConfirmation(byte[] state) {
         this.required = this.sequence + 1;
         put(state);
@@ -208,8 +215,9 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Return whether to continue writing, or {@code null} if a new incarnation has been
-     * attached and its permission has to be checked instead.
+     * Return whether to continue writing. Returns {@code null} if the child has restarted
+     * since its permission to write was checked, in which case the caller must check
+     * again.
      */
     private synchronized @Nullable Boolean shouldContinue(BooleanSupplier asked, boolean may) {
         if (!may && asked != this.allowed) {
@@ -268,7 +276,10 @@ public final class CheckpointWriter {
         }
     }
 
-    /** Apply the store's response, and return whether it has rejected the claim. */
+    /**
+     * Apply the store's response, and return whether the store rejected the write because
+     * another claim owns the state.
+     */
     private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
         if (stamp == null) {
             this.uncertain = true;
@@ -317,8 +328,9 @@ public final class CheckpointWriter {
     }
 
     /**
-     * Wait on the future rather than the monitor. A future wakes a virtual thread
-     * directly, whereas a monitor needs another thread to do so.
+     * Wait for the store's response by blocking on its future instead of this object's
+     * monitor. A future wakes a virtual thread directly, whereas a monitor needs another
+     * thread to do so.
      */
     private static void awaitResponse(CompletionStage<?> answer, Duration longest) throws InterruptedException {
         try {

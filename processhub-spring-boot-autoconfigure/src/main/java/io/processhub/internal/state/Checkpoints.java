@@ -13,9 +13,9 @@ import io.processhub.internal.runtime.StateStore;
 import org.slf4j.Logger;
 
 /**
- * Manages the checkpoint writes of all children on this member. It limits the number of
- * concurrent writes regardless of the number of children, and retains a checkpoint that
- * an incarnation could not write for the next incarnation. This class is thread-safe.
+ * Manages the checkpoint writes of all children on this member, and limits how many
+ * writes are in flight. If a child ends with an unwritten checkpoint, this class retains
+ * the checkpoint in case the child restarts on this member. This class is thread-safe.
  */
 public final class Checkpoints {
 
@@ -24,7 +24,10 @@ public final class Checkpoints {
     /** The maximum number of background writes in flight. */
     static final int MAX_CONCURRENT_WRITES = 256;
 
-    /** How long an unwritten checkpoint is retained for the next incarnation. */
+    /**
+     * How long an unwritten checkpoint is retained in case its child restarts on this
+     * member.
+     */
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
     private final StateSettings settings;
@@ -65,8 +68,8 @@ public final class Checkpoints {
     }
 
     /**
-     * Return the writer for a claim, including any checkpoint that an earlier incarnation
-     * left unwritten.
+     * Return the writer for a claim. If the child has restarted under the same claim, the
+     * writer still holds any checkpoint that was left unwritten.
      */
     public CheckpointWriter lane(StateClaim claim, StateStore store) {
         CheckpointWriter earlier = this.retained.remove(claim.key());
@@ -74,8 +77,8 @@ public final class Checkpoints {
     }
 
     /**
-     * Retain a writer with an unwritten checkpoint for the next incarnation under the
-     * same claim.
+     * Retain the writer of a child that has ended, if it has an unwritten checkpoint. The
+     * writer is reused if the child restarts under the same claim.
      */
     public void retain(CheckpointWriter lane) {
         long now = System.nanoTime();

@@ -25,14 +25,20 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state store of a hub with durable storage. An entity's state goes directly to the
- * {@link EntityStore}, which fences it, so that it occupies no memory in the cluster. Any
- * other child's state stays in the cluster's map, and a confirmed write is also committed
- * to {@link DurableStates}. In both cases, concurrent writes share a transaction.
+ * The state store of a hub with durable storage.
+ * <p>
+ * An entity's state is written directly to the {@link EntityStore}, so it occupies no
+ * memory in the cluster. The entry's epoch in that store is used to reject stale writes.
+ * Any other child's state stays in the Hazelcast map, and its confirmed writes are also
+ * committed to {@link DurableStates}. In both cases, concurrent writes share a
+ * transaction.
  */
 public final class DurableStateStore implements StateStore {
 
-    /** How long a slow transaction holds up the next one. */
+    /**
+     * The maximum time for which a batch of writes waits for the previous transaction to
+     * finish.
+     */
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private static final Executor THREADS = Threads.virtual("processhub-store")::start;
@@ -51,9 +57,10 @@ public final class DurableStateStore implements StateStore {
 
     /**
      * Create a store.
-     * @param memory the cluster's map
-     * @param entities null if the hub has no durable entity types
-     * @param durable whether a child type is durable
+     * @param memory the store that is backed by the Hazelcast map
+     * @param entities the store for entities, or {@code null} if the hub has no durable
+     * entity types
+     * @param durable tests whether a child type is durable
      */
     public DurableStateStore(StateStore memory, DurableStates states, @Nullable EntityStore entities,
             Predicate<String> durable) {
@@ -83,7 +90,8 @@ public final class DurableStateStore implements StateStore {
         if (!EntityKeys.isEntity(claim.key())) {
             return this.memory.save(claim, version, bytes);
         }
-        // Only a later activation can have deleted the entry.
+        // If the entry is missing, report a higher epoch so that this writer stops. Only
+        // a more recent activation of the entity can have deleted the entry.
         return this.entityQueue.send(command(claim, version, bytes))
             .thenApply((after) -> (after != null) ? new Stamp(after.epoch(), after.version())
                     : new Stamp(claim.epoch() + 1, 0));
@@ -94,7 +102,8 @@ public final class DurableStateStore implements StateStore {
         if (EntityKeys.isEntity(claim.key())) {
             return save(claim, version, bytes);
         }
-        // The map comes first: it fences the write, and a successor reads from it.
+        // Write to the map before the database. The map rejects writes from outdated
+        // claims, and the child's next member reads the state from the map.
         return this.memory.confirm(claim, version, bytes)
             .thenCompose((stamp) -> stamp.equals(new Stamp(claim.epoch(), version))
                     ? this.commitQueue.send(command(claim, version, bytes)).thenApply((_) -> stamp)
@@ -111,7 +120,10 @@ public final class DurableStateStore implements StateStore {
                 : this.memory.delete(key, epoch);
     }
 
-    /** Continues after the previous page, so that failing alarms cannot starve others. */
+    /**
+     * Return the next page of entities whose alarms are due. Each page continues after
+     * the previous one, so that alarms that keep failing cannot crowd out the others.
+     */
     @Override
     public List<ChildKey> findDueEntities(Instant now, int limit) {
         List<ChildKey> page = entities().findDue(now, this.lastDue, limit);
@@ -149,7 +161,7 @@ public final class DurableStateStore implements StateStore {
 
     /**
      * Apply a command to an entity's entry. Only an activation creates an entry, so a
-     * stale instance cannot bring a deleted entity back. Only an empty entry is removed,
+     * delayed write cannot bring a deleted entity back. Only an empty entry is removed,
      * so a delayed removal cannot destroy a state.
      */
     public static @Nullable StoredState applyToEntity(StateCommand command, @Nullable StoredState current) {

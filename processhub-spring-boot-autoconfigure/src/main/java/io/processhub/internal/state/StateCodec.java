@@ -83,8 +83,8 @@ public final class StateCodec {
     }
 
     /**
-     * Serialize a state without checking that it can be deserialized, as another version
-     * of the child might have written it.
+     * Serialize a state without checking that it can be deserialized. This lets a test
+     * supply a state as another version of the child would have written it.
      * @throws ChildStateException if the state cannot be serialized or is too large
      */
     public byte[] writeUnverified(ChildKey key, Object state, Type type) {

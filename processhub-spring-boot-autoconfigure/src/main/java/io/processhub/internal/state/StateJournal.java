@@ -11,13 +11,16 @@ import io.processhub.internal.runtime.StateEnvelope.Receipt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one incarnation writes to its store. A save, a changed alarm and a
- * deletion are <em>staged</em>: they must be confirmed before any reply leaves the child.
- * Staging lets one atomic write hold a call's state change, its alarm and the reply for
- * its idempotency key.
+ * Collects a running child's changes to its stored data, and decides what has to be
+ * written.
  * <p>
- * This class performs no I/O and reads no clock, so the simulation runs it unchanged. It
- * is not thread-safe.
+ * Saving a state, changing the alarm and deleting an entity are <em>staged</em>: the
+ * change is recorded here, and the store must confirm it before the child sends any
+ * reply. Staging lets a single atomic write contain everything that a call changed,
+ * together with the reply for its idempotency key.
+ * <p>
+ * This class performs no I/O and reads no clock, so the simulation tests can use it
+ * unchanged. It is not thread-safe.
  */
 public final class StateJournal {
 
@@ -29,7 +32,9 @@ public final class StateJournal {
     /** Counts the changes of the state and the alarm. */
     private long changes;
 
-    /** The value of {@link #changes} after the latest staged change. */
+    /**
+     * The value of {@link #changes} after the latest change that requires a confirmation.
+     */
     private long lastStaged;
 
     /** The value of {@link #changes} after the latest change of the alarm. */
@@ -37,7 +42,10 @@ public final class StateJournal {
 
     private boolean staged;
 
-    /** Whether there are receipts that have not been handed out for writing. */
+    /**
+     * Whether replies have been recorded for idempotency keys since the data was last
+     * encoded for writing.
+     */
     private boolean unwrittenReceipts;
 
     public StateJournal(byte @Nullable [] stored) {
@@ -47,11 +55,14 @@ public final class StateJournal {
     /** What to do with a call that has an idempotency key. */
     public sealed interface Admission {
 
-        /** Execute it, then pass this value to {@link StateJournal#finish}. */
+        /** Execute the call, then pass this value to {@link StateJournal#finish}. */
         record Execute(UUID key, long changesBefore) implements Admission {
         }
 
-        /** Return the first reply, after confirming what is staged. */
+        /**
+         * Do not execute the call again. Respond with the original reply once the store
+         * has confirmed it.
+         */
         record Replay(byte[] reply) implements Admission {
         }
 
@@ -91,8 +102,8 @@ public final class StateJournal {
 
     /**
      * Record the state that an entity exports before it is passivated or moved.
-     * @param state the exported state, or null if it has none worth storing
-     * @return the bytes to write, or null if the store has everything
+     * @param state the exported state, or {@code null} if there is none to store
+     * @return the bytes to write, or {@code null} if nothing has changed
      */
     public byte @Nullable [] export(byte @Nullable [] state) {
         if (state != null && !Arrays.equals(state, state())) {
@@ -146,7 +157,10 @@ public final class StateJournal {
         return this.staged;
     }
 
-    /** Return the bytes that must be confirmed, or null if nothing is staged. */
+    /**
+     * Return the bytes to write and confirm, or {@code null} if no change since the
+     * previous invocation requires a confirmation.
+     */
     public byte @Nullable [] takeStaged() {
         if (!this.staged) {
             return null;
@@ -171,25 +185,30 @@ public final class StateJournal {
         }
         Receipt receipt = this.envelope.receipt(key);
         if (receipt != null && receipt.reply() != null) {
-            // The previous holder may have died before its write was confirmed.
+            // Require a confirmed write before repeating the reply. The child's previous
+            // member may have crashed before its own write was confirmed.
             this.staged = true;
             return new Admission.Replay(receipt.reply());
         }
         if (receipt != null || retry && this.envelope.mayHaveEvicted(sentAt)) {
             return new Admission.Unknown();
         }
-        // A write during the call may contain its effect, so it must contain its key.
+        // Record the key before the call executes. A write during the call may store the
+        // call's changes, and must then also store the key, so that a retry does not
+        // repeat them.
         this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null));
         this.running.add(key);
         return new Admission.Execute(key, this.changes);
     }
 
     /**
-     * Record the reply to a call. If the call has staged a change, the reply is staged
-     * too.
-     * @param reply the encoded reply, or null if the call was cut short
+     * Record the reply to a call. If the call made a change that requires a confirmation,
+     * the reply is confirmed with it.
+     * @param reply the encoded reply, or {@code null} if the call was interrupted by a
+     * stop
      * @param repeatable whether a retry may execute the call again if it changed nothing
-     * @return bytes to write without confirmation, or null
+     * @return the bytes to write without a confirmation, or {@code null} if there are
+     * none
      */
     public byte @Nullable [] finish(Admission.Execute call, byte @Nullable [] reply, boolean repeatable) {
         this.running.remove(call.key());
@@ -202,7 +221,8 @@ public final class StateJournal {
         this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply));
         this.unwrittenReceipts = true;
         this.staged |= this.lastStaged > call.changesBefore();
-        // A checkpoint taken during the call holds the key without the reply.
+        // If the call only saved a checkpoint, write again, because that checkpoint
+        // contains the idempotency key but not the reply.
         return (changed && !this.staged) ? encode() : null;
     }
 

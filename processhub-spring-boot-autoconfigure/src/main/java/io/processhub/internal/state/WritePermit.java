@@ -5,18 +5,21 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One child's access to the write permits that all children on a member share. A write
- * that another thread is waiting for proceeds without a permit, because such writes are
- * rare and also delay calls to the child. Only the writing thread acquires and releases a
- * permit; any thread may call {@link #beginUrgent()}.
+ * One child's access to the semaphore that limits the concurrent state writes on a
+ * member. A write is <em>urgent</em> while another thread waits for it. An urgent write
+ * needs no permit, because such writes are rare and delaying them would also delay calls
+ * to the child.
+ * <p>
+ * Only the writing thread acquires and releases a permit. Any thread may call {@link
+ * #beginUrgent()}.
  */
 final class WritePermit {
 
     private final Semaphore permits;
 
     /**
-     * The number of threads that wait for the write because the child is moving or
-     * ending.
+     * The number of threads that wait for the write, for example because the child is
+     * moving or ending.
      */
     private int waiting;
 

@@ -81,7 +81,7 @@ class HooksTest {
     void duplicateHookIdIsRejected() {
         this.hooks.register(recording("a"));
         assertThatIllegalArgumentException().isThrownBy(() -> this.hooks.register(recording("a")))
-            .withMessage("hook id: 'a' (expected: an ID that is not already registered)");
+            .withMessage("hook id: 'a' is already registered. Use a different ID, or cancel the existing hook first.");
         assertThat(this.hooks.cancel("a")).isTrue();
         assertThat(this.hooks.cancel("a")).isFalse();
         this.hooks.register(recording("a"));
