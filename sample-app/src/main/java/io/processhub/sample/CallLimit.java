@@ -31,8 +31,8 @@ final class CallLimit implements MeterBinder {
     private final Semaphore permits;
 
     /**
-     * Queued checks. They hold no threads, because every monitor of this member can end
-     * up here when the monitored servers are slow.
+     * The checks that are waiting for a permit. They have no threads yet, because every
+     * monitor of this member can end up here when the monitored servers are slow.
      */
     private final Queue<Consumer<Permit>> waiting = new LinkedBlockingQueue<>();
 
@@ -46,7 +46,8 @@ final class CallLimit implements MeterBinder {
     }
 
     /**
-     * Permission to run one check. Released when the check's thread ends, if not before.
+     * Permission to run one check. It is released by {@link #end()}, or at the latest
+     * when the check's thread ends.
      */
     interface Permit {
 

@@ -8,9 +8,9 @@ import java.util.StringJoiner;
 
 /**
  * Encodes check results as text, in a fifth of the memory that JSON needs. Each line
- * holds one result: the time in milliseconds relative to the previous line, the duration,
- * and the status and error only if they differ from the previous line. A URL that stays
- * down therefore needs about as little memory as one that is up.
+ * holds one result, starting with the milliseconds relative to the previous line and the
+ * duration. The status and error follow only if they differ from the previous line. A URL
+ * that stays down therefore needs about as little memory as one that is up.
  */
 final class CallLog {
 

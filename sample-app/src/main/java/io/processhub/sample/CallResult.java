@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record CallResult(Instant time, int status, long millis, @Nullable String error) {
 
-    /** Errors are truncated because they may quote server output of any length. */
+    /**
+     * The length to which errors are truncated, because they may quote server output of
+     * any length.
+     */
     static final int MAX_ERROR_LENGTH = 200;
 
     static String shortened(String error) {

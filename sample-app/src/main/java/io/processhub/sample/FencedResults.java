@@ -43,8 +43,8 @@ final class FencedResults {
             this.jdbc.sql(TABLE).update();
         }
         catch (DuplicateKeyException ex) {
-            // PostgreSQL fails despite "if not exists" when another member creates the
-            // table concurrently.
+            // Another member created the table at the same time, which makes PostgreSQL
+            // fail despite "if not exists". Retry now that the table exists.
             this.jdbc.sql(TABLE).update();
         }
     }

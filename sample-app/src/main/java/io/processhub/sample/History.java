@@ -24,8 +24,8 @@ public record History(String log, long calls, long up, boolean paused) {
     static final int MAX_RESULTS = 20;
 
     /**
-     * Deserialize a history. Checkpoints that earlier versions stored in a database have
-     * a {@code results} list instead of a {@code log}.
+     * Deserialize a history. This also accepts the format of earlier versions of the
+     * sample, whose checkpoints have a {@code results} list instead of a {@code log}.
      */
     @JsonCreator
     static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused) {

@@ -70,7 +70,9 @@ public final class RunningMonitors {
         }
     }
 
-    /** Remove the given instance, unless a newer instance has already replaced it. */
+    /**
+     * Remove a monitor, unless it has restarted and its new bean is already registered.
+     */
     void remove(ChildKey key, UptimeMonitor monitor) {
         this.running.remove(key, monitor);
     }

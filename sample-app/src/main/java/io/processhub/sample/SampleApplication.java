@@ -27,8 +27,8 @@ public class SampleApplication {
      */
     @Bean(destroyMethod = "shutdownNow")
     HttpClient httpClient(SampleProperties properties) {
-        // The pool is unbounded by default and would hold an idle connection to every
-        // monitored host.
+        // Limit the connection pool. By default, it would hold an idle connection to
+        // every monitored host.
         System.setProperty("jdk.httpclient.connectionPoolSize", String.valueOf(properties.callsAtOnce()));
         return HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

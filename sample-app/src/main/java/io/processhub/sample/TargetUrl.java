@@ -36,8 +36,8 @@ final class TargetUrl {
         URI uri = parse(String.valueOf(url));
         if (uri.getRawUserInfo() != null || String.valueOf(uri.getRawAuthority()).contains("@")) {
             throw new IllegalArgumentException(
-                    "url: contains credentials, which all users of this application could read"
-                            + " (expected: no user name or password)");
+                    "url: contains credentials, which all users of this application could read."
+                    + " Remove the user name and password.");
         }
         if (!isCallable(uri)) {
             throw new IllegalArgumentException(
@@ -58,8 +58,8 @@ final class TargetUrl {
                         "url: " + ex.getReason() + " (expected: http://host/path, https://host/path or self:/path)",
                         ex);
             }
-            throw new IllegalArgumentException(
-                    "url: '" + wrong + "' after " + at + " characters (expected: " + encoded + " in its place)", ex);
+            throw new IllegalArgumentException("url: illegal character '" + wrong + "' after " + at
+            + " characters. Encode it as " + encoded + ".", ex);
         }
     }
 

@@ -55,7 +55,8 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     private volatile @Nullable Throwable failure;
 
     /**
-     * Set before {@link Pausable} calls arrive, because they wait until the child runs.
+     * The context that was passed to {@link #run}. It is always set when a {@link
+     * Pausable} method is called, because the hub holds calls back until the child runs.
      */
     private volatile @Nullable ChildContext<Args> context;
 
@@ -67,8 +68,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     /**
      * Schedule the first check and wait until the monitor stops. Each check runs on its
-     * own short-lived thread. This keeps the stack of this thread small, which matters
-     * because it stays on the heap and a member may run 100,000 monitors.
+     * own short-lived thread, so that the stack of this thread stays small. That matters
+     * because a waiting virtual thread keeps its stack on the heap, and a member may run
+     * 100,000 monitors.
      */
     @Override
     public void run(ChildContext<Args> child) throws Exception {
@@ -87,7 +89,8 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         this.context = child;
         this.thread = Thread.currentThread();
         synchronized (this) {
-            // The same instance runs again if a move was aborted.
+            // Reset the fields, because the hub calls run() on the same bean again if a
+            // move is aborted.
             this.stopped = false;
             this.calling = null;
         }
@@ -132,8 +135,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     }
 
     /**
-     * Mark a check as running if it is the most recently scheduled one and no other check
-     * is running. A cancelled check may still fire if it was due when it was cancelled.
+     * Mark a check as running, and return whether it may proceed. It may if no other
+     * check is running and none has been scheduled since. The second condition is needed
+     * because a check that was already due can still fire after it is cancelled.
      */
     private synchronized boolean tryBeginCall(int number) {
         boolean begins = !this.stopped && number == this.latest && this.calling == null;
@@ -180,7 +184,8 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     }
 
     /**
-     * Reschedule the next check, staggered because many standbys may be promoted at once.
+     * Reschedule the next check after a role change. The checks are spread out over time,
+     * because many standbys may become active at once.
      */
     @Override
     public void onRole(Role role) {

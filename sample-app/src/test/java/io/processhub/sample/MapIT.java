@@ -219,7 +219,7 @@ class MapIT {
     private void endpointErrorIsShown() {
         this.page
             .evaluate("(b => { b.disabled = false; b.click(); })(document.querySelector('#members button:disabled'))");
-        assertThat(outcome("Bad Request (400): leave: ")).contains("expected: boot id");
+        assertThat(outcome("Bad Request (400): leave: ")).contains("expected: the address or boot ID");
     }
 
     private void aMoveIsSeenAsItHappens(List<Node> nodes) {

@@ -55,7 +55,7 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void modeIsRejectedWhenHubHasNoStandbys() {
         problem(this.api.post("/monitors?mode=active-passive", "application/json", json("one", "1s")), 400,
-                "mode: active-passive (expected: no mode, unless all members were started");
+                "mode: active-passive is not enabled. Omit the mode, or start all members");
         problem(this.api.post("/monitors?mode=both", "application/json", json("one", "1s")), 400,
                 "mode: both (expected: active-passive)");
     }
@@ -72,7 +72,7 @@ class StartingMonitorsTest extends OneMemberTest {
     @Test
     void malformedLineOfCsvIsNamedAndNothingIsStarted() {
         String file = "id,url,interval\n" + lines(2, 16) + "m17;http://a.example;1s\n" + lines(18, 20);
-        problem(this.api.postCsv(file), 400, "line 17: the row has 1 fields, the first is 'm17;http://a.example;1s'");
+        problem(this.api.postCsv(file), 400, "line 17: the row that starts with 'm17;http://a.example;1s' has");
         assertThat(ids()).isEmpty();
     }
 

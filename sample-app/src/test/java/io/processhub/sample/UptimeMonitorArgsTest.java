@@ -23,9 +23,9 @@ class UptimeMonitorArgsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            http://a b             | url: ' ' after 8 characters (expected: %20 in its place)
-            http://a.example/?q={} | url: '{' after 20 characters (expected: %7B in its place)
-            'http://a.example/a|b' | 'url: ''|'' after 18 characters (expected: %7C in its place)'
+            http://a b             | url: illegal character ' ' after 8 characters. Encode it as %20.
+            http://a.example/?q={} | url: illegal character '{' after 20 characters. Encode it as %7B.
+            'http://a.example/a|b' | 'url: illegal character ''|'' after 18 characters. Encode it as %7C.'
             127.0.0.1:8080/x       | url: Illegal character in scheme name (expected: http://host/path
             http:///path           | url: http:///path (expected: http://host/path
             https://user:pass@a.example/ | url: contains credentials, which all users of this application could read

@@ -10,7 +10,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Validates the {@code mode} request parameter. Whether monitors have standby replicas is
- * a setting of the whole hub, so a request can only require it.
+ * a setting of the whole hub. A request cannot change the mode, and is rejected if it
+ * asks for a different one.
  */
 @Component
 final class MonitorMode {
@@ -36,8 +37,8 @@ final class MonitorMode {
             throw new InvalidInputException("mode: " + mode + " (expected: " + ACTIVE_PASSIVE + ")");
         }
         if (this.redundancy.copies(2) < 2 || this.redundancy.role(1) != Role.PASSIVE) {
-            throw new InvalidInputException("mode: " + mode + " (expected: no mode, unless all members were started"
-                    + " with --spring.profiles.active=active-passive)");
+            throw new InvalidInputException("mode: " + mode + " is not enabled. Omit the mode, or start all members"
+            + " with --spring.profiles.active=active-passive.");
         }
     }
 

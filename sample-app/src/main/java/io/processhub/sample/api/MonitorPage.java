@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 record MonitorPage(List<MonitorRow> monitors, @Nullable String next) {
 
     /**
-     * Create a page of at most {@code limit} monitors. Any surplus implies a next page.
+     * Create a page of at most {@code limit} monitors. If more monitors are given, the
+     * page points to a next page.
      */
     static MonitorPage of(List<MonitorRow> rows, int limit) {
         if (rows.size() <= limit) {

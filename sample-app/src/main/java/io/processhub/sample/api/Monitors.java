@@ -34,7 +34,10 @@ import org.springframework.stereotype.Service;
 @Service
 final class Monitors {
 
-    /** A safety net: the hub times out earlier, with an error for each affected child. */
+    /**
+     * The maximum time to wait for the hub. This is only a safety net, because the hub's
+     * own timeout is shorter and reports an error for each affected child.
+     */
     private static final int MAX_WAIT_SECONDS = 60;
 
     private static final int BATCH_SIZE = 5000;

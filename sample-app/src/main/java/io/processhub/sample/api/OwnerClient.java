@@ -56,7 +56,9 @@ final class OwnerClient {
     static class Wiring {
 
         /**
-         * Not a default candidate: a service registry's own client must not be balanced.
+         * Create the load-balanced client builder. It is not a default candidate for
+         * injection, because a service registry's own HTTP client must not be
+         * load-balanced.
          */
         @Bean(defaultCandidate = false)
         @LoadBalanced

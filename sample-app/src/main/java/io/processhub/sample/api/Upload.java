@@ -9,7 +9,7 @@ import java.io.InputStream;
  */
 final class Upload {
 
-    /** Enough for about 200,000 monitors. */
+    /** The maximum size of a request body, which is enough for about 200,000 monitors. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
     private Upload() {
@@ -20,7 +20,7 @@ final class Upload {
         byte[] read = body.readNBytes(MAX_BYTES + 1);
         if (read.length > MAX_BYTES) {
             throw Problems.tooLarge("body: more than " + MAX_BYTES / 1024 / 1024
-                    + " MB (expected: a smaller body; split it into several requests)");
+                    + " MB. Split it into several requests.");
         }
         return read;
     }

@@ -18,8 +18,9 @@ import org.springframework.stereotype.Component;
 final class MapChangeNotifier implements SmartLifecycle {
 
     /**
-     * Stops after the hub, so that the dashboard shows the member leaving, and before the
-     * web server, whose graceful shutdown would wait for the open streams.
+     * The lifecycle phase. This bean stops after the hub, so that the dashboard shows the
+     * member leaving. It stops before the web server, whose graceful shutdown would
+     * otherwise wait for the open streams.
      */
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 768;
 

@@ -84,14 +84,14 @@ record Csv(List<String> columns, List<Row> rows) {
             return null;
         }
         catch (CsvParseException ex) {
-            // The quoting may be valid with another separator.
+            // Let the caller try the next separator, with which the quoting may be valid.
             return null;
         }
     }
 
     static void requireOnce(String column, List<String> columns, String place) {
         if (Collections.frequency(columns, column) > 1) {
-            throw new InvalidInputException(place + ": duplicate column " + column + " (expected: only one)");
+            throw new InvalidInputException(place + ": duplicate column " + column + ". Remove one of the two.");
         }
     }
 
@@ -108,7 +108,7 @@ record Csv(List<String> columns, List<Row> rows) {
         catch (CsvParseException ex) {
             throw new InvalidInputException("after line " + (rows.isEmpty() ? header : rows.getLast().line()) + ": "
                     + NestedExceptionUtils.getMostSpecificCause(ex).getMessage()
-                    + " (expected: a quote at both ends of a field, and doubled quotes inside it)");
+                    + " (put a quote at both ends of a quoted field, and double any quotes inside it)");
         }
         return Collections.unmodifiableList(rows);
     }

@@ -62,12 +62,12 @@ public final class MonitorBatch {
         List<String> fields = row.fields();
         int columns = table.columns().size();
         if (fields.stream().skip(columns).anyMatch((field) -> !field.isEmpty())) {
-            throw new InvalidInputException("the row has " + fields.size() + " fields, the first is '"
-                    + fields.getFirst() + "' (expected: " + columns + "; quote any field that contains a separator)");
+            throw new InvalidInputException("the row that starts with '" + fields.getFirst() + "' has " + fields.size()
+            + " fields instead of " + columns + ". Quote any field that contains a separator.");
         }
         if (fields.size() < COLUMNS.size()) {
-            throw new InvalidInputException("the row has " + fields.size() + " fields, the first is '"
-                    + fields.getFirst() + "' (expected: " + columns + ", " + String.join(",", table.columns()) + ")");
+            throw new InvalidInputException("the row that starts with '" + fields.getFirst() + "' has only "
+            + fields.size() + " of the " + columns + " fields " + String.join(",", table.columns()));
         }
         List<@Nullable String> tags = new ArrayList<>();
         Collections.addAll(tags, StringUtils.tokenizeToStringArray(table.field(row, "tags"), ",; "));
@@ -81,7 +81,7 @@ public final class MonitorBatch {
             String earlier = this.places.putIfAbsent(spec.key(), place);
             if (earlier != null) {
                 throw new InvalidInputException(
-                        "id: " + spec.key() + " (expected: a unique id, but " + earlier + " already uses it)");
+                        "id: " + spec.key() + " is already used by " + earlier + ". Choose a unique id.");
             }
             this.specs.add(spec);
         }

@@ -53,10 +53,10 @@ class CsvTest {
     @Test
     void duplicateColumnsAreRejected() {
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> read("id,url,URL\na,x,y"))
-            .withMessage("line 1: duplicate column url (expected: only one)");
+            .withMessage("line 1: duplicate column url. Remove one of the two.");
         byte[] file = "id,url,interval,tags,tags\na,self:/,1s,x,y".getBytes(StandardCharsets.UTF_8);
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> MonitorBatch.ofCsv(file, null))
-            .withMessage("header: duplicate column tags (expected: only one)");
+            .withMessage("header: duplicate column tags. Remove one of the two.");
     }
 
     @Test

@@ -74,7 +74,7 @@ class MonitorBatchTest {
                     {'name':'a'}                                | name: no such property (expected: id, url, interval, tags)
                     null                                        | null is not a monitor (expected: an object with id, url and interval)
                     5                                           | 5 is not a monitor (expected: an object with id, url and interval)
-                    {'id':'good','url':'URL','interval':'1s'}   | id: good (expected: a unique id, but monitor 1 already uses it)
+                    {'id':'good','url':'URL','interval':'1s'}   | id: good is already used by monitor 1. Choose a unique id.
                     """)
     void invalidValuesAreRejectedWithPositionNameValueAndExpectation(String wrong, String message) {
         assertThatExceptionOfType(InvalidInputException.class)
@@ -107,9 +107,9 @@ class MonitorBatchTest {
                 a,http://a.example,1s
                 """)).withMessage("""
                 line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
-                line 4: the row has 2 fields, the first is 'c' (expected: 3, id,url,interval)
-                line 5: the row has 4 fields, the first is 'd' (expected: 3; quote any field that contains a separator)
-                line 6: id: a (expected: a unique id, but line 2 already uses it)""");
+                line 4: the row that starts with 'c' has only 2 of the 3 fields id,url,interval
+                line 5: the row that starts with 'd' has 4 fields instead of 3. Quote any field that contains a separator.
+                line 6: id: a is already used by line 2. Choose a unique id.""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
             .withMessageContaining("line 21: url: x")
