@@ -74,7 +74,7 @@ public sealed interface Change {
         public List<Member> applyTo(List<Member> members) {
             if (members.stream().anyMatch((member) -> member.name().equals(this.name))) {
                 throw new IllegalArgumentException(
-                        "join: " + this.name + " is already in use (expected: an address that no current member uses)");
+                        "join: " + this.name + " is already the address of a member; specify an unused address");
             }
             List<Member> after = new ArrayList<>(members);
             after.add(joining(this.name, this.weight));

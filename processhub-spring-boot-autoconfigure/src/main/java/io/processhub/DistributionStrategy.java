@@ -81,7 +81,7 @@ public interface DistributionStrategy {
             }
             else if (!placement.members().isEmpty()) {
                 refusals.put(spec.key(), "the child is bound to " + placement.members()
-                        + ", which the distribution strategy does not support (expected: the guided strategy)");
+                        + ", which the distribution strategy does not support; use the guided strategy");
             }
         }
         return refusals;

@@ -35,8 +35,8 @@ import org.springframework.context.annotation.Configuration;
 public final class HubEndpointAutoConfiguration {
 
     /**
-     * Conditional because the journal's listeners make the hub publish an event for every
-     * move, which only the endpoint needs.
+     * Record recent moves only if the endpoint is available. The journal's listeners make
+     * the hub publish an event for every move, which is otherwise wasted work.
      */
     @Bean
     @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
@@ -50,7 +50,7 @@ public final class HubEndpointAutoConfiguration {
         return new UnknownParameterAdvisor();
     }
 
-    /** A separate configuration class because Spring MVC is optional. */
+    /** Configures the beans that need Spring MVC, which is an optional dependency. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.web.servlet.HandlerExceptionResolver")
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

@@ -41,7 +41,10 @@ public final class HubHealthAutoConfiguration {
         return CompositeHealthContributor.fromMap(entries);
     }
 
-    /** Replace slashes, which separate the components of a health path. */
+    /**
+     * Return the name of a hub's health entry. Slashes are replaced, because they
+     * separate the components of a health path.
+     */
     private static String entry(String hubId) {
         return hubId.replace('/', '_');
     }

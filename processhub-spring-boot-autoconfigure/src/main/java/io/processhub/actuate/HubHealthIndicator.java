@@ -132,7 +132,10 @@ public final class HubHealthIndicator implements HealthIndicator {
             .build();
     }
 
-    /** Explain a missing quorum, whose causes and remedies differ with an arbiter. */
+    /**
+     * Explain why this member has no quorum and what to check. The advice depends on
+     * whether a database acts as arbiter.
+     */
     private String noQuorumReason(Quorum quorum) {
         String effect = "no quorum: this member runs no children and cannot start or stop any";
         if (this.hub instanceof LocalHub local && local.vitals().arbitrated()) {

@@ -47,7 +47,10 @@ public final class ProcessHubEndpoint {
 
     private static final List<String> PARTS = List.of("members", "children", "child", "moves", "ring", "plan");
 
-    /** The actions that respond only after they have completed. */
+    /**
+     * The actions that respond only after they have completed. All other actions respond
+     * with 202 as soon as they are accepted.
+     */
     private static final Set<String> DONE = Set.of("start", "stop", "move");
 
     private final List<OperatedHub> hubs;

@@ -27,8 +27,10 @@ import org.springframework.context.annotation.Bean;
 public final class ChildRoutingAutoConfiguration {
 
     /**
-     * Register a default specification, because one for a named service would replace the
-     * application's own. The configuration itself checks for this application's service.
+     * Register {@link ChildRoutingConfiguration} as a default for all services.
+     * Registering it for one service by name would replace the application's own
+     * configuration for that service. It takes effect only for this application's
+     * service.
      */
     @Bean
     @ConditionalOnMissingBean(name = "processHubChildRouting")

@@ -16,13 +16,13 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.http.HttpHeaders;
 
 /**
- * {@link ServiceInstanceListSupplier} that routes a request to the instance that runs the
- * child named in the {@value #HEADER} header. If the child has several replicas, the
- * active one is selected.
+ * {@link ServiceInstanceListSupplier} that routes a request to the service instance on
+ * which a child runs. The {@value #HEADER} header names the child. If the child has
+ * several replicas, the active one is selected.
  * <p>
- * All instances are returned, leaving the choice to the load balancer, if the header is
- * absent, the child does not exist, no member currently runs it, or the service registry
- * does not list that member's instance yet.
+ * If no such instance is found, all instances are returned and the load balancer chooses
+ * one. This happens if the header is absent, the child does not exist, no member
+ * currently runs it, or the service registry does not list that member yet.
  */
 public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSupplier {
 

@@ -50,8 +50,8 @@ public final class HubDiscoveryAutoConfiguration {
     }
 
     /**
-     * Return the address of any hub, since all hubs of an application share one Hazelcast
-     * member.
+     * Return this member's address. Any hub can supply it, because all hubs of an
+     * application share one Hazelcast member.
      */
     private static String address(ObjectProvider<HubParts> hubs) {
         return hubs.stream().findFirst().orElseThrow().hub().localMember().name();

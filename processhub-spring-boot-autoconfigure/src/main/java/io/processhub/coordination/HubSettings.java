@@ -25,12 +25,13 @@ import io.processhub.internal.protocol.SharedSettings;
  * @param restart the restart policy for children whose spec does not specify one
  * @param helloInterval the interval at which this member announces itself to the others
  * @param retryDelay the delay before a failed operation is retried
- * @param tombstoneRetention how long the records of stopped children are retained; 144
- * times as long while a member that may return is missing
+ * @param tombstoneRetention how long the records of stopped children are retained. They
+ * are retained 144 times as long while a member is missing, because that member could
+ * otherwise return and restart those children
  * @param recovery the settings for restoring children from the durable store
  * @param shared the settings that members exchange and compare
- * @param crashWindow the time after a takeover during which the loss of the new member
- * makes the child a crash suspect; zero disables the quarantine
+ * @param crashWindow how soon after taking over a child a member must be lost for that
+ * child to be suspected of crashing it; zero disables the quarantine of such children
  */
 public record HubSettings(String hubId, DistributionStrategy distribution, RedundancyStrategy redundancy,
         MigrationStrategy migration, SynchronizationStrategy synchronization,

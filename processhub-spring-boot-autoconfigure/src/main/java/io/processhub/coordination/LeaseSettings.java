@@ -19,7 +19,8 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
     private static final Duration MIN_DURATION = Duration.ofMillis(200);
 
     /**
-     * The default settings: a lease of one second, which must expire before a takeover.
+     * The default settings. A lease lasts one second, and a lost member's children are
+     * taken over only after its lease has expired.
      */
     public static final LeaseSettings DEFAULT = new LeaseSettings(Duration.ofSeconds(1), false);
 

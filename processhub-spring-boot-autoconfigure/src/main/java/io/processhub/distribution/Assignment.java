@@ -14,9 +14,10 @@ import io.processhub.Member;
 /**
  * Assigns children to members with spare capacity, in three steps:
  * <ol>
- * <li>A child stays with its holder if the holder has capacity for it.</li>
- * <li>A child that exceeds its holder's capacity goes to the member with the most spare
- * capacity. It therefore moves to a new member and not between existing ones.</li>
+ * <li>A child stays on its current member if that member has capacity for it.</li>
+ * <li>A child that no longer fits on its current member goes to the member with the most
+ * spare capacity. Such children therefore move to a member that has just joined, and not
+ * between the other members.</li>
  * <li>Any other child goes to the next member clockwise on the ring that has
  * capacity.</li>
  * </ol>
@@ -37,11 +38,11 @@ final class Assignment {
         this.copies = copies;
     }
 
-    /** Looks up the current holders of a child. */
+    /** Looks up the members that a child is currently on. */
     @FunctionalInterface
     interface Holdings {
 
-        /** Return the holders of the child among the members that accept children. */
+        /** Return the members that have claimed the child and still accept children. */
         List<Member> of(ChildKey key);
 
     }

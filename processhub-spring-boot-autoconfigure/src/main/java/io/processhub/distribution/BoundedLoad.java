@@ -17,15 +17,15 @@ import io.processhub.Member;
  * owns more than {@code (1 + epsilon)} times its share of all children, rounded to a
  * whole number.
  * <p>
- * A child stays with its holder while that member is within the bound. A join therefore
- * moves only the children above the new bound, to the new member, and a leave moves only
- * the children of the departing member.
+ * A child stays on its current member while that member is within the bound. When a
+ * member joins, only the children that exceed the new bound move, and they move to that
+ * member. When a member leaves, only its own children move.
  * <p>
- * The bound applies to the children in the deciding member's view. While updates about
- * new children are in flight, members may exceed the bound or move children
- * unnecessarily, until the next reconciliation (after {@code sync-interval} at the
- * latest). A member also exceeds the bound if labels or the number of replicas leave too
- * few eligible members with capacity.
+ * Each member computes the bound from its own copy of the registry. Until all members
+ * know about a new child, they may therefore exceed the bound or move children
+ * unnecessarily. This is corrected after {@code sync-interval} at the latest. A member
+ * also exceeds the bound if labels or the number of replicas leave too few eligible
+ * members with capacity.
  * <p>
  * The cost of each assignment grows with the total number of children, so start many
  * children in one call.
@@ -67,8 +67,8 @@ public final class BoundedLoad implements DistributionStrategy {
     }
 
     /**
-     * Return the owners as if no other children existed and none of the given children
-     * had a holder.
+     * Return the members on which the given children should run, assuming that they are
+     * all new and that no other children exist.
      */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {

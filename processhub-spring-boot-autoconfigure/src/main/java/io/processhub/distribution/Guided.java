@@ -55,8 +55,8 @@ public final class Guided implements DistributionStrategy {
         boolean mapped = specs.stream().anyMatch((spec) -> !spec.placement().members().isEmpty());
         for (ChildSpec spec : specs) {
             String refusal = mapped ? refusal(spec, context)
-                    : "the child has no mapping (expected: member names, set with StartOptions.mapping or "
-                            + "ChildSpec.boundTo)";
+                    : "the child is not mapped to any member; set member names with StartOptions.mapping or "
+                    + "ChildSpec.boundTo";
             if (refusal != null) {
                 refusals.put(spec.key(), refusal);
             }
@@ -71,18 +71,18 @@ public final class Guided implements DistributionStrategy {
             return "the child is missing from the mapping, which covers only other children of this request";
         }
         if (named.size() != context.copies()) {
-            return "the child is mapped to " + named + " (expected: one member per replica, " + context.copies()
-                    + " in total)";
+            return "the child is mapped to " + named + "; specify exactly one member per replica, " + context.copies()
+            + " in total";
         }
         if (!here.containsAll(named)) {
-            return "the child is mapped to " + named + " (expected: members among " + here + ")";
+            return "the child is mapped to " + named + ", which includes an unavailable member; choose from " + here;
         }
         boolean admitted = context.members()
             .stream()
             .allMatch((member) -> !named.contains(member.name()) || spec.placement().admits(member));
         return admitted ? null
-                : "the child is mapped to " + named + " (expected: members with the labels " + spec.placement().labels()
-                        + ")";
+                : "the child is mapped to " + named + ", which includes a member without the required labels "
+                + spec.placement().labels();
     }
 
 }

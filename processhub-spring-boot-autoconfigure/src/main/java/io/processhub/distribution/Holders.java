@@ -10,7 +10,7 @@ import io.processhub.DistributionContext;
 import io.processhub.Member;
 import io.processhub.MemberId;
 
-/** Looks up the holders of a child among the members that accept children. */
+/** Looks up the members that have claimed a child and still accept children. */
 final class Holders implements Assignment.Holdings {
 
     private final DistributionContext context;

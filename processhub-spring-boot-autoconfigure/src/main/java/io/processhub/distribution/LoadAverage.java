@@ -13,7 +13,7 @@ public final class LoadAverage {
 
     private final LoadSampling sampling;
 
-    /** Newest first. */
+    /** The scores of the most recent samples, newest first. */
     private final Deque<Double> samples = new ArrayDeque<>();
 
     /**
@@ -40,7 +40,7 @@ public final class LoadAverage {
             return 0.4 * part(this.cpu) + 0.3 * part(this.queue) + 0.2 * part(this.children) + 0.1 * part(this.memory);
         }
 
-        /** Clamp a value, treating an unavailable measurement as zero. */
+        /** Limit a measurement to the range 0 to 1. An unavailable one counts as zero. */
         private static double part(double value) {
             return Double.isNaN(value) ? 0 : Math.clamp(value, 0, 1);
         }

@@ -18,14 +18,14 @@ import io.processhub.Member;
 
 /**
  * {@link DistributionStrategy} that assigns new children to members in proportion to
- * {@code max(0.1, 1 - load)} times the member's weight. A child that has a holder stays
- * there. When a member leaves, its children are distributed like new ones. A join moves
+ * {@code max(0.1, 1 - load)} times the member's weight. A running child stays on its
+ * member. When a member leaves, its children are distributed like new ones. A join moves
  * no children unless {@code rebalanceOnJoin} is set.
  * <p>
  * Members are selected by weighted rendezvous hashing of the child and the member, with
  * loads rounded to tenths. Members that know the same loads therefore select the same
- * owner without a leader, and members whose loads differ by a tenth disagree on few
- * children.
+ * member for a child, without needing a leader. Members whose loads differ by a tenth
+ * disagree on few children.
  */
 public final class LoadBalancer implements DistributionStrategy {
 
@@ -42,7 +42,10 @@ public final class LoadBalancer implements DistributionStrategy {
 
     private final boolean rebalanceOnJoin;
 
-    /** Create a strategy with the default sampling that does not rebalance. */
+    /**
+     * Create a strategy that uses {@link #DEFAULT_SAMPLING}. Running children are not
+     * moved when a member joins.
+     */
     public LoadBalancer() {
         this(DEFAULT_SAMPLING, false);
     }
@@ -50,8 +53,7 @@ public final class LoadBalancer implements DistributionStrategy {
     /**
      * Create a strategy with the given settings.
      * @param sampling how members measure their load
-     * @param rebalanceOnJoin whether children that have a holder may move when members
-     * join or leave
+     * @param rebalanceOnJoin whether running children may move when members join or leave
      */
     public LoadBalancer(LoadSampling sampling, boolean rebalanceOnJoin) {
         this.sampling = sampling;
@@ -69,8 +71,8 @@ public final class LoadBalancer implements DistributionStrategy {
     }
 
     /**
-     * Return the owners as if all members were idle and none of the given children had a
-     * holder.
+     * Return the members on which the given children should run, assuming that the
+     * children are all new and that all members are idle.
      */
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
@@ -111,8 +113,9 @@ public final class LoadBalancer implements DistributionStrategy {
     }
 
     /**
-     * Return the rendezvous score. A member has the lowest score with a probability
-     * proportional to its share.
+     * Return a member's rendezvous hashing score for a child. The member with the lowest
+     * score gets the child, and each member's chance of that is proportional to its
+     * share.
      */
     private static double lot(ChildKey key, Member member, ToDoubleFunction<Member> share) {
         double uniform = ((TextHash.of(member.place() + '#' + key.value()) >>> 11) + 0.5) * 0x1.0p-53;

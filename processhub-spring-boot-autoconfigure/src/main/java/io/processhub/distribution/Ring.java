@@ -23,13 +23,17 @@ import io.processhub.MemberId;
 final class Ring {
 
     /**
-     * 2^64 divided by the golden ratio. It is odd, and its multiples are evenly spread.
+     * The step between the hash inputs of a member's points: 2^64 divided by the golden
+     * ratio. This number is odd, and its multiples are evenly spread.
      */
     private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
     private final List<Member> members;
 
-    /** The sorted points. The lowest bits of each hold its member's index in the list. */
+    /**
+     * The points on the ring, in ascending order. The lowest bits of each point hold the
+     * index of its member in {@link #members}.
+     */
     private final long[] points;
 
     private final long placeBits;

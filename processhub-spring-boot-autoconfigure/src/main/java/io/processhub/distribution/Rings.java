@@ -8,11 +8,12 @@ import io.processhub.Member;
 import io.processhub.Placement;
 
 /**
- * Caches one {@link Ring} for each set of labels that specs require, built from the
- * members that have those labels. The cache is valid until the members change.
+ * Caches one {@link Ring} for each set of labels that children require. Each ring
+ * contains only the members that have those labels. The cache is valid until the members
+ * change.
  * <p>
- * Several hubs may share a strategy, so the cache is replaced as a whole and each lookup
- * works on its own copy.
+ * Several hubs may use a strategy concurrently, so the cache is replaced as a whole and
+ * each lookup works on its own copy.
  */
 final class Rings {
 

@@ -9,8 +9,9 @@ import io.processhub.internal.migration.MoveBatches;
  * {@link MigrationStrategy} in which the new owner creates the child's bean before the
  * old instance stops, so that the child is unavailable only briefly or not at all.
  *
- * @param retention without handover, the maximum time for which the old instance keeps
- * running alongside the new one; it stops earlier if the new instance is running
+ * @param retention the maximum time for which the old instance keeps running while the
+ * new one starts. The old instance stops as soon as the new one is running. Applies only
+ * if the state is not handed over
  * @param handsOver whether the state is handed over, in which case the two instances
  * never run at the same time
  * @param timeout how long the new owner may take to create the bean

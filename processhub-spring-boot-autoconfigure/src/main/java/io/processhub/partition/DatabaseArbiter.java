@@ -7,9 +7,10 @@ import io.processhub.PartitionToleranceStrategy;
 
 /**
  * {@link PartitionToleranceStrategy} that uses a database as arbiter. Every voter must
- * confirm each lease. When voters cannot reach each other, the side that first evicts the
- * others from the list in the database continues, and the other side stops its children.
- * The strategy works with any number of members, including one or two.
+ * confirm each lease. The database holds the list of voters. During a network partition,
+ * each side tries to remove the other side from that list. The side that succeeds first
+ * continues, and the other side stops its children. The strategy works with any number of
+ * members, including one or two.
  * <p>
  * <strong>Warning:</strong> if the database loses its most recent writes, for example in
  * a failover to an asynchronous replica, both sides of a partition may continue. Use
@@ -17,8 +18,8 @@ import io.processhub.PartitionToleranceStrategy;
  *
  * @param outage how long connected members continue while the database is unreachable, 10
  * s to 1 day. A member that is not a voter and cannot reach any voter waits equally long
- * before it replaces them. Three leases apply instead while a member that was evicted for
- * not responding is expected to return
+ * before it replaces them. While a member that was removed for not responding is expected
+ * to return, the timeout is three lease durations instead
  */
 public record DatabaseArbiter(Duration outage) implements PartitionToleranceStrategy {
 

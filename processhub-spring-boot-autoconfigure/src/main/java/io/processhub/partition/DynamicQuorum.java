@@ -13,9 +13,9 @@ import io.processhub.PartitionToleranceStrategy;
  * <ul>
  * <li>At 50 percent or less, both sides of a partition could reach the quorum, so the hub
  * limits the number of voters to {@code 2 * quorum - 1}.</li>
- * <li>A lost member stops counting after the threshold. A side that loses its members one
- * at a time, at longer intervals than the threshold, retains its quorum down to the last
- * member, and so may the other side.</li>
+ * <li>A lost member stops counting after the threshold. If a side loses its members one
+ * at a time, at intervals longer than the threshold, it retains its quorum down to the
+ * last member. The other side may then have a quorum too.</li>
  * <li>Killing many members within the threshold looks like a partition, so drain them
  * instead. If most voters are killed, no children run until they return at their
  * addresses or {@code resetClusterSize} is called, even after the threshold.</li>

@@ -10,13 +10,13 @@ import io.processhub.PartitionToleranceStrategy;
  * <ul>
  * <li>With an initial size of 1, members that start in isolation each have quorum.
  * Specify the planned cluster size.</li>
- * <li>Without tracking, the size must not be less than the number of members. Otherwise
- * both sides of a partition could reach the quorum, so the hub limits the number of
- * voters to {@code 2 * quorum - 1}.</li>
- * <li>With tracking, members that have crashed permanently count until others replace
- * them. Call {@code resetClusterSize} to shrink the cluster, but only if the missing
- * members are known to be down. If it is called on one side of a partition, both sides
- * may run children.</li>
+ * <li>Without {@code trackMaxSize}, the size must not be less than the number of members.
+ * Otherwise both sides of a partition could reach the quorum, so the hub limits the
+ * number of voters to {@code 2 * quorum - 1}.</li>
+ * <li>With {@code trackMaxSize}, members that have crashed permanently count until others
+ * replace them. Call {@code resetClusterSize} to shrink the cluster, but only if the
+ * missing members are known to be down. If it is called on one side of a partition, both
+ * sides may run children.</li>
  * </ul>
  *
  * @param initialClusterSize the minimum cluster size, 1 or more

@@ -45,8 +45,9 @@ public record StaticQuorum(int size, boolean startupConfirm) implements Partitio
     }
 
     /**
-     * Return 30 seconds. Lost members do not affect the quorum size, so they are
-     * remembered only to let them vote immediately after a brief partition.
+     * Return how long a lost member is remembered: 30 seconds. This does not affect the
+     * quorum size. It only lets the member vote again immediately after a brief
+     * partition.
      */
     @Override
     public Optional<Duration> memory() {

@@ -9,7 +9,7 @@ import io.processhub.Role;
  *
  * @param factor the number of replicas
  * @param model whether all replicas are active or only one
- * @param signal the roles of which children are notified
+ * @param signal which role changes a child is notified of
  */
 public record Replication(Factor factor, Model model, Signal signal) implements RedundancyStrategy {
 
@@ -73,10 +73,13 @@ public record Replication(Factor factor, Model model, Signal signal) implements 
 
     }
 
-    /** Determines the roles of which children are notified. */
+    /** Determines which role changes a child is notified of. */
     public enum Signal {
 
-        /** Children are not notified and read their role from the context. */
+        /**
+         * Children are not notified. They can read their role from the {@code
+         * ChildContext}.
+         */
         NONE,
 
         /** Children are notified when they become active. */

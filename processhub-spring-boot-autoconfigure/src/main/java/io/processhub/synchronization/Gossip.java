@@ -14,15 +14,15 @@ import io.processhub.SynchronizationStrategy;
  * members after O(log n) rounds, and no member sends more than O(log n) copies of it.
  * <p>
  * <strong>Warning:</strong> a lookup may return data that is several rounds old. About
- * one change in a few hundred misses a member, which then receives it at the next
- * comparison of views.
+ * one change in a few hundred misses a member, which then receives it when members next
+ * compare their copies of the registry.
  *
  * @param recipients the number of members to which a change is sent in each round, 1 or
  * more
  * @param restrictedInit whether a joining member starts without a full copy of the
  * registry
  * @param interval the time between two rounds
- * @param syncInterval the time between two comparisons of views
+ * @param syncInterval how often members compare their copies of the registry
  */
 public record Gossip(int recipients, boolean restrictedInit, Duration interval,
         Duration syncInterval) implements SynchronizationStrategy {
@@ -37,8 +37,9 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
     public static final Duration DEFAULT_SYNC_INTERVAL = PubSub.DEFAULT_SYNC_INTERVAL;
 
     /**
-     * The number of copies that each member sends in addition to ln n. A change then
-     * misses some member with a probability of about {@code exp(-MARGIN)}.
+     * The number of times that each member forwards a change, in addition to ln n times
+     * for n members. With this margin, a change misses some member with a probability of
+     * about {@code exp(-MARGIN)}.
      */
     private static final double MARGIN = 5;
 
@@ -74,7 +75,7 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
         return chosen.stream().map(others::get).toList();
     }
 
-    /** The output function of SplitMix64. */
+    /** Scramble a number with the output function of the SplitMix64 generator. */
     private static long mix(long number) {
         long z = number * 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -83,8 +84,8 @@ public record Gossip(int recipients, boolean restrictedInit, Duration interval,
     }
 
     /**
-     * Return enough rounds for each member to send ln n + 5 copies, or 0 if the first
-     * send already reaches all other members.
+     * Return the number of gossip rounds in which each of n members can forward a change
+     * ln n + 5 times. Returns 0 if the first send already reaches all other members.
      */
     @Override
     public int rounds(int members) {

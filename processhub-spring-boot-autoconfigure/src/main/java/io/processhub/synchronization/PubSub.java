@@ -10,7 +10,7 @@ import io.processhub.SynchronizationStrategy;
  * {@link SynchronizationStrategy} that sends each registry change directly to all
  * members. This is the default strategy.
  *
- * @param syncInterval the time between two comparisons of views
+ * @param syncInterval how often members compare their copies of the registry
  */
 public record PubSub(Duration syncInterval) implements SynchronizationStrategy {
 

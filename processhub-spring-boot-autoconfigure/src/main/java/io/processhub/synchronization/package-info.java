@@ -1,6 +1,6 @@
 /**
- * Built-in synchronization strategies, which propagate registry changes to the views of
- * the other members.
+ * Built-in synchronization strategies, which propagate registry changes to the other
+ * members' copies of the registry.
  */
 @NullMarked
 package io.processhub.synchronization;

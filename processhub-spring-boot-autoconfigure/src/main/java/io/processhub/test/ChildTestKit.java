@@ -150,7 +150,7 @@ public final class ChildTestKit implements AutoCloseable {
     private void requireNew() {
         if (this.running != null) {
             throw new IllegalStateException(
-                    "the child has already been started (expected: all settings first, then one call to start())");
+                    "the child has already been started; apply all settings first, then call start() once");
         }
     }
 
@@ -200,7 +200,7 @@ public final class ChildTestKit implements AutoCloseable {
     private StandaloneChildRunner running() {
         StandaloneChildRunner started = this.running;
         if (started == null) {
-            throw new IllegalStateException("the child has not been started (expected: a call to start() first)");
+            throw new IllegalStateException("the child has not been started; call start() first");
         }
         return started;
     }

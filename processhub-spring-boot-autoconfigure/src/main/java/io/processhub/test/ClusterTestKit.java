@@ -71,7 +71,7 @@ public final class ClusterTestKit implements AutoCloseable {
      */
     public static ClusterTestKit of(Class<?>... sources) {
         if (sources.length == 0) {
-            throw new IllegalArgumentException("sources: none (expected: at least the application's class)");
+            throw new IllegalArgumentException("sources: none given; pass at least the application's class");
         }
         return new ClusterTestKit(sources.clone());
     }
@@ -204,7 +204,7 @@ public final class ClusterTestKit implements AutoCloseable {
      */
     public ProcessHubTemplate hub() {
         if (this.members.isEmpty()) {
-            throw new IllegalStateException("the cluster has no members (expected: a call to start() or join() first)");
+            throw new IllegalStateException("the cluster has no members; call start() or join() first");
         }
         return this.members.getFirst().hub();
     }

@@ -86,8 +86,8 @@ final class CuttableNetwork implements HazelcastMember.Starter, MemberSocketInte
     HazelcastInstance member() {
         HazelcastInstance started = this.member;
         if (started == null) {
-            throw new IllegalStateException("The application provides its own Hazelcast instance (expected: none, so"
-                    + " that the test kit can kill and disconnect members).");
+            throw new IllegalStateException("The application provides its own Hazelcast instance, so the test kit"
+            + " cannot kill or disconnect members. Remove that instance from the test's configuration.");
         }
         return started;
     }

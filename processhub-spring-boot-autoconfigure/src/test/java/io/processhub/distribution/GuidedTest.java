@@ -52,16 +52,18 @@ class GuidedTest {
     @Test
     void mappingErrorsAreReportedInOrderOfPrecedence() {
         Guided guided = new Guided(false);
-        assertThat(refusal(guided, ONE_COPY, free("a"), free("b"))).startsWith("the child has no mapping (");
+        assertThat(refusal(guided, ONE_COPY, free("a"), free("b"))).startsWith("the child is not mapped to any");
         assertThat(refusal(guided, ONE_COPY, free("a"), bound("b", 1)))
             .startsWith("the child is missing from the mapping");
         assertThat(refusal(guided, ONE_COPY, bound("a", 1, 9)))
             .isEqualTo("the child is mapped to [127.0.0.1:5701, 127.0.0.1:5709]"
-                    + " (expected: one member per replica, 1 in total)");
+                    + "; specify exactly one member per replica, 1 in total");
         assertThat(refusal(guided, ONE_COPY, bound("a", 9)))
-            .startsWith("the child is mapped to [127.0.0.1:5709] (expected: members among [127.0.0.1:5701,");
+            .startsWith("the child is mapped to [127.0.0.1:5709], which includes an unavailable member;"
+                    + " choose from [127.0.0.1:5701,");
         assertThat(refusal(guided, ONE_COPY, bound("a", 2).requireLabel("zone", "a")))
-            .isEqualTo("the child is mapped to [127.0.0.1:5702] (expected: members with the labels {zone=a})");
+            .isEqualTo("the child is mapped to [127.0.0.1:5702], which includes a member without the required"
+                    + " labels {zone=a}");
         assertThat(guided.refusals(List.of(bound("a", 2)), ONE_COPY)).isEmpty();
     }
 

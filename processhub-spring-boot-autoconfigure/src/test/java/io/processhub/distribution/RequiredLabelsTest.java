@@ -63,7 +63,7 @@ class RequiredLabelsTest {
         ChildSpec bound = StubDistributionContext.specs(1).getFirst().boundTo(List.of("127.0.0.1:5701"));
         assertThat(strategy.refusals(List.of(bound), new StubDistributionContext(MEMBERS, 1)).values())
             .containsExactly("the child is bound to [127.0.0.1:5701], which the distribution strategy does not support"
-                    + " (expected: the guided strategy)");
+                    + "; use the guided strategy");
     }
 
 }

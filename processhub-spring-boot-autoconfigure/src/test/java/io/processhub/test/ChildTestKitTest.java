@@ -160,7 +160,7 @@ class ChildTestKitTest {
     @Test
     void callsInWrongLifecyclePhaseFailImmediately() {
         assertThatIllegalStateException().isThrownBy(() -> this.kit.timePasses(Duration.ZERO))
-            .withMessage("the child has not been started (expected: a call to start() first)");
+            .withMessage("the child has not been started; call start() first");
         try (this.kit) {
             this.kit.start();
             assertThat(List.<ThrowingCallable>of(() -> this.kit.state(new Counter.Count(41)),

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The endpoint's detailed description of one child.
  *
- * @param args the arguments, sanitized
- * @param metadata the metadata, sanitized
+ * @param args the arguments, with sensitive values masked
+ * @param metadata the metadata, with sensitive values masked
  * @param restart the child's own restart policy, or {@code null} if it uses the hub's
  * @param shutdown the grace period, in ISO-8601 format
- * @param epoch the latest epoch granted for the child
- * @param owners the child's owners, in order of preference
+ * @param epoch the highest epoch that has been issued for the child
+ * @param owners the members on which the child should run, in order of preference
  * @param why an explanation of the child's placement
  * @param blocked the child's calls and callbacks on this member that have not returned in
  * time

@@ -61,8 +61,8 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     }
 
     /**
-     * Find the record of a child. A stopped child that is stuck remains visible until it
-     * has ended.
+     * Find the registry record of a child. A child that has been stopped is still found
+     * if it is stuck, that is, if it keeps running after its grace period.
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
         return Optional.ofNullable(hub.localHub().registry().row(key))

@@ -83,8 +83,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     /**
-     * Wait without a timeout, because the hub times requests out and fails those that it
-     * can no longer complete.
+     * Wait for the result of a request to the hub. No timeout is needed here, because the
+     * hub has its own and also fails any request that it can no longer complete.
      */
     private static <T> T await(CompletableFuture<T> done) {
         try {
@@ -165,7 +165,10 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         return Map.of("members", this.hub.hub().members().size());
     }
 
-    /** Request a drain without waiting for it. The remaining members show its outcome. */
+    /**
+     * Ask a member to move its children away and leave the hub, without waiting for it to
+     * finish. The operator can follow the progress on the remaining members.
+     */
     private Object drain() {
         MemberId target = target();
         List<ChildKey> held = new ArrayList<>();
@@ -186,9 +189,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         int size = size();
         int seen = this.hub.hub().members().size();
         if (size > seen && !Boolean.parseBoolean(this.force)) {
-            throw new IllegalArgumentException("members: " + size + " (expected: at most " + seen
-                    + ", the number of visible members; a larger size may stop children on all members."
-                    + " Set force=true to override this check)");
+            throw new IllegalArgumentException("members: " + size + " is more than the number of visible members ("
+            + seen + "), which may stop children on all members. Set force=true to override this check.");
         }
         this.hub.operations().resetClusterSize(size);
         return Map.of("members", size);

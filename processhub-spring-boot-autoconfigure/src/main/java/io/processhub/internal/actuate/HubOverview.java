@@ -63,11 +63,11 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     }
 
     /**
-     * One member's part of the distribution.
+     * One member's share of the children.
      *
-     * @param share the fraction of the children that it should own, or {@code null} if
-     * the strategy does not report shares
-     * @param children the number of claims that it holds
+     * @param share the fraction of the children that should run on the member, or {@code
+     * null} if the strategy does not report shares
+     * @param children the number of children that the member has claimed
      */
     public record Place(String id, double weight, Member.Status status, @Nullable Double share, int children) {
     }

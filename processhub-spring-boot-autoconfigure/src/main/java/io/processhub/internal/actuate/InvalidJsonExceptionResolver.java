@@ -31,8 +31,8 @@ public final class InvalidJsonExceptionResolver implements HandlerExceptionResol
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 
     /**
-     * Extracts the unexpected token from Jackson's message, which is otherwise about Java
-     * types.
+     * Extracts the unexpected JSON token from Jackson's message. The rest of that message
+     * describes Java types and would not help the client.
      */
     private static final Pattern TOKEN = Pattern.compile("JsonToken\\.(\\w+)");
 

@@ -22,10 +22,10 @@ public record MovePage(String migration, List<Move> moves) {
      * @param reason {@code TAKEOVER} from a lost member, {@code DRAIN} from a leaving
      * member, otherwise {@code PLAN}
      * @param promoted whether a standby became the active replica
-     * @param tookMillis the milliseconds until the child ran, measured from the detected
-     * loss of its holder for a takeover, otherwise from the transfer of the claim. Except
-     * for a promotion, it is {@code null} until the child runs and on members other than
-     * the destination
+     * @param tookMillis the milliseconds until the child ran again. A takeover is timed
+     * from when the loss of the old member was detected, and any other move from when the
+     * new member claimed the child. Unless a standby was promoted, only the new member
+     * knows this value, and it is {@code null} until the child runs
      */
     public record Move(String id, String from, String to, Instant at, MoveReason reason, boolean promoted, long epoch,
             @Nullable Long tookMillis) {

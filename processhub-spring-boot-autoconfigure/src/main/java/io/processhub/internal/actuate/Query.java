@@ -31,7 +31,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
         @Nullable String weight) {
 
-    /** State of a child that no member holds. */
+    /** The state filter that matches children that no member has claimed. */
     static final String PENDING = "PENDING";
 
     static final int MAX_LIMIT = 1000;
@@ -120,7 +120,8 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
 
     static IllegalArgumentException unknownMember(String name, String given, List<Member> members) {
         return invalid(name, given,
-                "boot id (with %23 for #) or address of one of " + members.stream().map(Member::id).toList(), "");
+                "the address or boot ID of one of " + members.stream().map(Member::id).toList(),
+                "; in a URL, write # as %23");
     }
 
     static IllegalArgumentException invalid(String name, String value, String expected, String suggestion) {

@@ -17,8 +17,8 @@ import io.processhub.ProcessHubEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retains the last {@value #MAX_MOVES} moves of a hub that this member has observed,
- * between any members. This class is thread-safe.
+ * Retains the last {@value #MAX_MOVES} moves in a hub that this member has observed,
+ * including moves between other members. This class is thread-safe.
  */
 final class RecentMoves {
 
@@ -95,8 +95,8 @@ final class RecentMoves {
     }
 
     /**
-     * Return the start of a move. A takeover starts when the loss of the holder is
-     * detected.
+     * Return the time from which a move's duration is measured. For a takeover, this is
+     * when the loss of the child's old member was detected.
      */
     private Instant since(Entry entry) {
         return (entry.move.reason() == ProcessHubEvent.MoveReason.TAKEOVER)

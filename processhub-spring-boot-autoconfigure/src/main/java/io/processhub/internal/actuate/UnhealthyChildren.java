@@ -21,7 +21,10 @@ public final class UnhealthyChildren {
     /** The maximum number of IDs in one health detail. The endpoint lists all of them. */
     private static final int MAX_NAMES = 10;
 
-    /** The incarnation from which a child with an error counts as failing repeatedly. */
+    /**
+     * The number of starts after which a child with an error counts as failing
+     * repeatedly.
+     */
     private static final int REPEATED_FAILURE_THRESHOLD = 3;
 
     private final List<String> restarting = new ArrayList<>();
@@ -76,8 +79,8 @@ public final class UnhealthyChildren {
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
             if (QuarantineMark.isQuarantined(claim)) {
-                // A quarantine is not this member's fault, so it does not affect the
-                // status.
+                // The child is suspected of crashing another member. That is not this
+                // member's fault, so the child does not count as failing.
                 this.quarantined.add(name);
             }
             else {

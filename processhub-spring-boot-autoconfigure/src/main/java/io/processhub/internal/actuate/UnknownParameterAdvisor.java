@@ -21,7 +21,7 @@ import org.springframework.boot.actuate.endpoint.invoke.OperationParameters;
  */
 public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
 
-    /** The parameters that each part and action accepts. */
+    /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
             Map.entry("ring", Set.of()), Map.entry("child", Set.of("id")),
             Map.entry("children", Set.of("tag", "member", "state", "limit", "after")),
@@ -53,15 +53,17 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
             Set<String> unknown = new TreeSet<>(given.keySet());
             unknown.removeAll(known);
             selectors.forEach(unknown::remove);
-            // The endpoint itself reports an unknown part or action.
+            // Pass a request for an unknown path on to the endpoint, which reports the
+            // path instead of the parameters.
             return (unknown.isEmpty() || !path.equals("") && !BY_PATH.containsKey(path.toString()))
                     ? invoker.invoke(context) : EndpointResponses.of(0, () -> reject(unknown.iterator().next(), known));
         };
     }
 
     private static Object reject(String name, Set<String> known) {
-        throw new IllegalArgumentException(name + ": unknown parameter (expected: "
-                + (known.isEmpty() ? "none" : known.stream().sorted().collect(Collectors.joining(", "))) + ")"
+        throw new IllegalArgumentException(name + ": unknown parameter"
+                + (known.isEmpty() ? "; this request takes no parameters"
+                        : " (expected: " + known.stream().sorted().collect(Collectors.joining(", ")) + ")")
                 + Suggestion.didYouMean(name, known));
     }
 

@@ -5,14 +5,14 @@
  * <p>
  * Design decisions:
  * <ul>
- * <li>The explanation of a child's placement is derived from its claims and owners on
- * request. Nothing is recorded for it.</li>
+ * <li>The explanation of a child's placement is computed on request, from where the child
+ * is and where it should be. Nothing is recorded for it.</li>
  * <li>Moves are derived from registry changes, so every member knows of every move, even
  * if its source or destination has died. Only the destination knows how long a move
  * took.</li>
- * <li>The endpoint is web-only because it responds with problem details. Child IDs are
- * parameters and not path segments, because servers reject an encoded slash ({@code
- * EUR%2FUSD}) in a path.</li>
+ * <li>The endpoint is web-only because it responds with RFC 9457 problem details. Child
+ * IDs are parameters and not path segments, because servers reject an encoded slash
+ * ({@code EUR%2FUSD}) in a path.</li>
  * <li>Individual failing, parked or stuck children need an operator's attention but leave
  * the status {@code UP}. If all children of a member fail, the member is out of service,
  * which halts a rollout.</li>

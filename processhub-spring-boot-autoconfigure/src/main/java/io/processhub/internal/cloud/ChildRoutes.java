@@ -14,9 +14,10 @@ import io.processhub.Member;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Finds the service instance that runs a child by matching the instances' metadata
- * against the member that holds the active claim in this member's view. Host names in the
- * metadata are resolved on each lookup, so IP addresses are preferable.
+ * Finds the service instance that runs a child. It looks up the child's member in the
+ * hub's registry, and matches that member's address against the metadata of each service
+ * instance. Host names in the metadata are resolved on each lookup, so IP addresses are
+ * preferable.
  */
 public final class ChildRoutes {
 
@@ -26,7 +27,10 @@ public final class ChildRoutes {
         this.hubs = List.copyOf(hubs);
     }
 
-    /** Return the instances that run the child, or all instances if none is known to. */
+    /**
+     * Return the service instances that run the child. If none can be identified, return
+     * all of them.
+     */
     public List<ServiceInstance> to(String child, List<ServiceInstance> instances) {
         return holder(child)
             .map((member) -> instances.stream().filter((instance) -> isAt(member.name(), instance)).toList())

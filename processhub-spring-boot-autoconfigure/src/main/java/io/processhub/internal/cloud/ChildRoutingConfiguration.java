@@ -12,9 +12,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Configuration for the context that Spring Cloud LoadBalancer creates for each service.
- * For this application's own service, it wraps the instance supplier, whether default or
- * custom, in a {@link ChildRoutingSupplier}.
+ * Configuration for the application context that Spring Cloud LoadBalancer creates for
+ * each service. If the service is this application itself, its {@link
+ * ServiceInstanceListSupplier} is wrapped in a {@link ChildRoutingSupplier}. This also
+ * applies to a custom supplier.
  */
 @Configuration(proxyBeanMethods = false)
 public class ChildRoutingConfiguration {

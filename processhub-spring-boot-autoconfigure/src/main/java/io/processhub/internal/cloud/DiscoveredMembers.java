@@ -12,8 +12,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Discovers members as the instances of a service whose metadata contains a member
- * address.
+ * Discovers members through a service registry. Every instance of the service whose
+ * metadata contains a member address counts as a member.
  */
 public final class DiscoveredMembers implements MemberDirectory {
 
@@ -61,8 +61,8 @@ public final class DiscoveredMembers implements MemberDirectory {
     }
 
     /**
-     * Log a warning only when it changes, because the registry is polled every few
-     * seconds.
+     * Log a warning unless it is the same as the previous one. The service registry is
+     * polled every few seconds, so the warning would otherwise flood the log.
      */
     private void warn(String warning) {
         if (!warning.isEmpty() && !warning.equals(this.lastWarning)) {

@@ -10,9 +10,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Adds this member's address to the Eureka client's instance info. Eureka copies that
- * info from the registration at the first member lookup, which happens before this member
- * listens, so updating the registration is not enough.
+ * Adds this member's address to the Eureka client's instance info. Updating the Spring
+ * Cloud registration is not enough: Eureka copies the registration's metadata when other
+ * members are first looked up, and this member has no address yet at that point.
  */
 public final class EurekaMetadataPublisher implements SmartInitializingSingleton {
 
@@ -21,7 +21,7 @@ public final class EurekaMetadataPublisher implements SmartInitializingSingleton
     private final ObjectProvider<ApplicationInfoManager> instances;
 
     /**
-     * Create an announcement.
+     * Create a publisher.
      * @param address supplies the address on which the member listens
      */
     public EurekaMetadataPublisher(Supplier<String> address, ObjectProvider<ApplicationInfoManager> instances) {

@@ -13,10 +13,13 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 /** Reads and writes a member's address in the metadata of a service instance. */
 final class MemberMetadata {
 
-    /** The key of the port on which the member listens for other members. */
+    /** The metadata key for the port on which the member listens for other members. */
     static final String PORT = "processhub.hazelcast.port";
 
-    /** The key of the member's host, which defaults to the host of the instance. */
+    /**
+     * The metadata key for the member's host. If it is absent, the host of the service
+     * instance is used.
+     */
     static final String HOST = "processhub.hazelcast.host";
 
     private static final String CONSUL = "org.springframework.cloud.consul.";

@@ -27,7 +27,7 @@ public final class RegistrationMetadataPublisher
     private final ObjectProvider<Registration> registrations;
 
     /**
-     * Create an announcement.
+     * Create a publisher.
      * @param address supplies the address on which the member listens
      */
     public RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations) {
@@ -36,8 +36,8 @@ public final class RegistrationMetadataPublisher
     }
 
     /**
-     * Add the metadata early, because some registries register the application before its
-     * web server starts.
+     * Add the metadata as soon as all singletons exist, because some service registries
+     * register the application before its web server starts.
      */
     @Override
     public void afterSingletonsInstantiated() {
@@ -45,8 +45,8 @@ public final class RegistrationMetadataPublisher
     }
 
     /**
-     * Add the metadata to registrations that have none until just before they are
-     * registered.
+     * Add the metadata just before the application is registered. Some registrations have
+     * no metadata map until then.
      */
     @Override
     public void onApplicationEvent(InstancePreRegisteredEvent event) {

@@ -6,14 +6,14 @@
  * Design decisions:
  * <ul>
  * <li>An instance publishes only the address of its Hazelcast member. Members use it to
- * find their cluster, and the load balancer uses it to find the instance that holds a
- * claim. Consul rejects keys with dots, so its keys use dashes.</li>
- * <li>A service registry may lag minutes behind the cluster. A request for a child that
- * no listed instance runs is therefore sent to any instance, which can forward it, and is
- * not rejected.</li>
- * <li>Unless it is configured explicitly, discovery is used only if the registry lists a
- * member or the application registers itself, because many class paths contain a {@code
- * DiscoveryClient} that knows no instances.</li>
+ * find their cluster, and the load balancer uses it to find the instance that runs a
+ * child. Consul rejects keys with dots, so its keys use dashes.</li>
+ * <li>A service registry may lag minutes behind the cluster. A request is therefore not
+ * rejected if the child's member is not listed. It is sent to any instance, which can
+ * forward it.</li>
+ * <li>Many class paths contain a {@code DiscoveryClient} that knows no instances. Unless
+ * it is configured explicitly, discovery is therefore used only if the service registry
+ * lists a member or the application registers itself.</li>
  * <li>The Eureka tests are the only tests in the starter module, because the Eureka
  * client would register every application that shares its class path.</li>
  * </ul>

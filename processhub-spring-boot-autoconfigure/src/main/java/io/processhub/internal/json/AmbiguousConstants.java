@@ -9,7 +9,8 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
 /**
  * Serializes the constants of an enum by name if several of them have the same {@code
- * toString()} value, which Jackson uses by default.
+ * toString()} value. By default, Jackson writes that value, so it could not tell those
+ * constants apart.
  */
 final class AmbiguousConstants extends NopAnnotationIntrospector {
 

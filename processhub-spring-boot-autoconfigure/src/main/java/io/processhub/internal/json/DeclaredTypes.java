@@ -13,7 +13,10 @@ import org.springframework.core.ResolvableType;
  */
 public final class DeclaredTypes {
 
-    /** Limits the depth for recursive type bounds, such as that of {@link Enum}. */
+    /**
+     * The maximum depth to which type arguments are resolved. Without a limit, a
+     * recursive bound such as {@code E extends Enum<E>} would never end.
+     */
     private static final int MAX_DEPTH = 10;
 
     private DeclaredTypes() {
@@ -24,7 +27,10 @@ public final class DeclaredTypes {
         return of(type, 0);
     }
 
-    /** Resolve a type that is declared by a member of the given class or interface. */
+    /**
+     * Resolve the type of a field, parameter or return value, using the type arguments of
+     * {@code owner}.
+     */
     public static Type of(Type declared, ResolvableType owner) {
         return of(ResolvableType.forType(declared, owner));
     }

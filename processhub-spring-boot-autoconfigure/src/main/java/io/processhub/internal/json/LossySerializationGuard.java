@@ -104,8 +104,9 @@ final class LossySerializationGuard {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Populate a getter-only collection in place if a field backs it. Other
-         * getter-only properties are computed, so they are ignored.
+         * Configure how properties that have only a getter are read. If such a property
+         * is a collection that is stored in a field, the existing collection is filled.
+         * All other such properties are computed values and are ignored.
          */
         @Override
         public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier description,
@@ -158,7 +159,7 @@ final class LossySerializationGuard {
             }
             context.reportBadDefinition(this.type,
                     this.type.getName() + " would lose its data: Jackson cannot read its fields " + names(this.type)
-                            + " (expected: a record, or a class with getters)");
+                            + ". Use a record, or a class with getters");
         }
 
         @Override
@@ -175,8 +176,9 @@ final class LossySerializationGuard {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Whether the object has no settable properties, so that nothing else is
-         * restored.
+         * Whether all properties of the object are getter-only. If so, a collection that
+         * cannot be filled is reported as an error, because no setter can restore its
+         * data.
          */
         private final boolean alone;
 
@@ -198,8 +200,8 @@ final class LossySerializationGuard {
             if (content != null && (isCopy || !isFilled(there, content)) && this.alone) {
                 context.reportBadDefinition(getType(),
                         owner.getClass().getName() + " would lose its data: Jackson cannot set its fields "
-                                + names(owner.getClass()) + " (expected: a record, or a class with setters"
-                                + " or a constructor that Jackson knows how to call)");
+                                + names(owner.getClass()) + ". Use a record, or a class with setters"
+                                + " or a constructor that Jackson knows how to call");
             }
         }
 
@@ -255,8 +257,8 @@ final class LossySerializationGuard {
             return something
                     ? context.reportBadDefinition(this.type,
                             this.type.getName() + " would lose its data: Jackson cannot set its fields "
-                                    + names(this.type) + " (expected: a record, or a class with setters"
-                                    + " or a constructor that Jackson knows how to call)")
+                                    + names(this.type) + ". Use a record, or a class with setters"
+                                    + " or a constructor that Jackson knows how to call")
                     : this.bean.deserialize(parser, context);
         }
 

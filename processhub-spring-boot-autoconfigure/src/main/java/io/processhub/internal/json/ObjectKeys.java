@@ -62,7 +62,10 @@ final class ObjectKeys extends SimpleModule {
 
     }
 
-    /** Exclude JDK types and enums, whose string form is sufficient. */
+    /**
+     * Return whether keys of this type may have to be written as JSON. JDK types and
+     * enums do not, because their string form is sufficient.
+     */
     private static boolean isObject(JavaType type) {
         return !type.isEnumType() && !type.isContainerType() && !type.isReferenceType() && !type.isPrimitive()
                 && !type.getRawClass().getName().startsWith("java.");
@@ -151,8 +154,8 @@ final class ObjectKeys extends SimpleModule {
             KeyDeserializer ofText = JDKKeyDeserializers.findStringBasedKeyDeserializer(context, this.type);
             return (ofText != null) ? ofText.deserializeKey(key, context) : context.handleWeirdKey(
                     this.type.getRawClass(), key,
-                    "the key's class has no constructor that accepts this string (expected: a String constructor, or "
-                            + "@JsonKey)");
+                    "the key's class has no constructor that accepts this string. Add a String constructor, or use "
+                    + "@JsonKey");
         }
 
     }

@@ -55,7 +55,10 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
     };
 
-    /** Return the sealed supertype as which a value is written if no type is declared. */
+    /**
+     * Return the sealed supertype that supplies the type ID for values of this class, or
+     * {@code null} if there is none. It is used when a value has no declared type.
+     */
     static @Nullable Class<?> base(Class<?> type) {
         return BASES.get(type).orElse(null);
     }
@@ -77,7 +80,10 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                 ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::kinds) : Stream.of(type);
     }
 
-    /** Return the only enum subtype that has a constant of this name, or {@code null}. */
+    /**
+     * Return the enum among a sealed type's subtypes that has a constant with this name,
+     * or {@code null} unless exactly one enum does.
+     */
     static @Nullable Class<?> ofConstant(Class<?> type, @Nullable String name) {
         List<Class<?>> found = !needsTypeId(type) ? List.of()
                 : kinds(type)

@@ -54,7 +54,7 @@ public final class SharedValues {
 
     };
 
-    /** The fields of each record class that can hold a value of any size. */
+    /** The non-primitive fields of each record class, which {@link #sizeOf} adds up. */
     private static final ClassValue<List<Field>> SIZED_FIELDS = new ClassValue<>() {
 
         @Override
@@ -111,7 +111,11 @@ public final class SharedValues {
                 : ClassUtils.resolvePrimitiveIfNecessary(known) == value.getClass();
     }
 
-    /** The visited set stops the recursion for types that contain themselves. */
+    /**
+     * Return whether values of a type are immutable and can be shared.
+     * @param seen the records already visited, which ends the recursion for a record that
+     * contains itself
+     */
     private static boolean isShared(Class<?> type, Set<Class<?>> seen) {
         if (ClassUtils.isPrimitiveOrWrapper(type) || SCALARS.contains(type) || isEnum(type)) {
             return true;
@@ -130,9 +134,10 @@ public final class SharedValues {
     }
 
     /**
-     * Return whether JSON might differ from the record's components. Jackson also calls
-     * computed getters, which may fail, and honors annotations wherever they appear. Data
-     * that an annotation omits from a remote call must also be absent in a local call.
+     * Return whether a record's JSON might differ from its components, because the record
+     * has annotations or getters. Jackson calls those getters, which may fail, and an
+     * annotation may omit data. Such a record is copied even for a local call, so that
+     * local and remote calls behave the same.
      */
     private static boolean hasCustomSerialization(Class<?> type) {
         return isAnnotated(type) || DeclaredTypes.interfaces(type).stream().anyMatch(SharedValues::isAnnotated)
@@ -149,7 +154,10 @@ public final class SharedValues {
         return parts.stream().anyMatch((part) -> part.getAnnotations().length > 0);
     }
 
-    /** An enum constant with a body is an instance of a subclass of the enum. */
+    /**
+     * Return whether the type is an enum, or the subclass that Java generates for an enum
+     * constant with a body.
+     */
     private static boolean isEnum(Class<?> type) {
         return type.isEnum() || type.getSuperclass() != null && type.getSuperclass().isEnum();
     }

@@ -60,7 +60,10 @@ public final class ValueJson {
 
     private static final String OBJECTS = ValueJson.class.getName() + ".objects";
 
-    /** Members trust each other, so the limit on a number's length is generous. */
+    /**
+     * The maximum length of a number in JSON. The limit is generous because members trust
+     * each other.
+     */
     private static final int MAX_NUMBER_LENGTH = 1_000_000;
 
     /**
@@ -149,8 +152,8 @@ public final class ValueJson {
     }
 
     /**
-     * Write numeric addresses. By default, Jackson writes the host name but does not
-     * resolve it when reading.
+     * Write an {@link InetAddress} as its IP address. By default, Jackson writes the host
+     * name, but does not resolve that name when reading.
      */
     private static void asNumbers(MutableConfigOverride address) {
         address.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER));
@@ -166,8 +169,8 @@ public final class ValueJson {
 
     /**
      * Return whether the values can be shared within a JVM instead of being serialized.
-     * With application modules, only {@code null} is shared, because a module may
-     * transform any value.
+     * If the application has its own Jackson modules, only {@code null} is shared,
+     * because a module may transform any value.
      */
     public boolean areShared(@Nullable Object... values) {
         return this.plain ? SharedValues.areShared(values) : Arrays.stream(values).allMatch(Objects::isNull);
@@ -231,8 +234,8 @@ public final class ValueJson {
 
     /**
      * Deserialize a value, which may have been written from another version of its type.
-     * Unknown properties are ignored. Missing properties become {@code null}, zero, or
-     * whatever the type substitutes for those.
+     * Unknown properties are ignored. A missing property is passed to the type as {@code
+     * null} or zero.
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object read(String json, Type type) {
@@ -275,7 +278,10 @@ public final class ValueJson {
         return values;
     }
 
-    /** Return a reader for one array element, which allows trailing tokens. */
+    /**
+     * Return a reader for one array element. The reader does not fail if more elements
+     * follow.
+     */
     private ObjectReader element(Type type) {
         return this.mapper.readerFor(type(type)).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
@@ -305,7 +311,8 @@ public final class ValueJson {
     private static final class ProblemHandler extends DeserializationProblemHandler {
 
         /**
-         * Infer the subtype of an enum constant, which is a string and has no type ID.
+         * Determine the subtype of a sealed type if the value is an enum constant. A
+         * constant is written as a plain string, so it has no type ID.
          */
         @Override
         public @Nullable JavaType handleMissingTypeId(DeserializationContext context, JavaType type,
@@ -339,7 +346,7 @@ public final class ValueJson {
             if (KOTLIN.isEmpty() && KotlinDetector.isKotlinType(type)) {
                 return context.reportBadDefinition(type,
                         type.getName() + " is a Kotlin class, which Jackson cannot read without its Kotlin module"
-                                + " (expected: tools.jackson.module:jackson-module-kotlin on the class path)");
+                                + ". Add tools.jackson.module:jackson-module-kotlin to the class path");
             }
             return (instantiator == null || !instantiator.canInstantiate())
                     ? context.reportBadDefinition(type, type.getName() + needs(type)) : NOT_HANDLED;
@@ -347,13 +354,13 @@ public final class ValueJson {
 
         private static String needs(Class<?> type) {
             if (ClassUtils.isInnerClass(type)) {
-                return " cannot be created without an enclosing instance (expected: a static class)";
+                return " cannot be created without an enclosing instance. Make the class static";
             }
             return Modifier.isAbstract(type.getModifiers())
-                    ? " is abstract and has no type information (expected: a sealed interface, a class,"
-                            + " or @JsonTypeInfo and @JsonSubTypes)"
-                    : " cannot be created from JSON (expected: a record, or a class with a no-argument constructor,"
-                            + " @JsonCreator, or @JsonDeserialize(builder = …), which Lombok's @Jacksonized adds)";
+                    ? " is abstract and has no type information. Use a sealed interface or a concrete class,"
+                    + " or add @JsonTypeInfo and @JsonSubTypes"
+                    : " cannot be created from JSON. Use a record, or add a no-argument constructor, @JsonCreator"
+                    + " or @JsonDeserialize(builder = …). For a Lombok builder, add @Jacksonized";
         }
 
     }

@@ -81,8 +81,9 @@ final class ValueModule extends SimpleModule {
     private static final class AnyNumber extends ValueDeserializer<Number> {
 
         /**
-         * The comparison includes the scale, because a double cannot represent the
-         * trailing zero of 1.50.
+         * Read a decimal as a {@code double} if that loses nothing, and as a {@link
+         * BigDecimal} otherwise. Trailing zeros count as data, so 1.50 stays a {@link
+         * BigDecimal}.
          */
         @Override
         @SuppressWarnings("BigDecimalEquals")
@@ -154,7 +155,10 @@ final class ValueModule extends SimpleModule {
 
     }
 
-    /** Writes the numeric address, consistent with addresses that have no port. */
+    /**
+     * Writes a socket address with its IP address instead of its host name, in the same
+     * way as an {@link InetAddress}.
+     */
     private static final class ExactSocketAddress extends StdSerializer<InetSocketAddress> {
 
         ExactSocketAddress() {
@@ -170,8 +174,8 @@ final class ValueModule extends SimpleModule {
     }
 
     /**
-     * Resolves numeric addresses. Jackson leaves even those unresolved, so they could not
-     * be used to connect.
+     * Reads a socket address and resolves it if its host is an IP address. Jackson leaves
+     * every socket address unresolved, so it could not be used to connect.
      */
     private static final class AnySocketAddress extends ValueDeserializer<InetSocketAddress> {
 

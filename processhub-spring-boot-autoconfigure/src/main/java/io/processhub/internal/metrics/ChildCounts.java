@@ -11,9 +11,10 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 
 /**
- * Counts this member's children by type, state and role. One scan computes all counts,
- * which are cached for a second. While the member has no quorum or the hub is not
- * running, only stuck children are counted. This class is thread-safe.
+ * Counts this member's children by type, state and role. One scan of the registry
+ * computes all counts, which are cached for a second. While the member has no quorum or
+ * the hub is not running, only children that have failed to stop are counted. This class
+ * is thread-safe.
  */
 final class ChildCounts {
 

@@ -228,7 +228,8 @@ public final class HubMeters implements MeterBinder {
     }
 
     /**
-     * Look the registry up on each use, because every start of the hub creates a new one.
+     * Return the hub's current registry. It must not be cached, because every start of
+     * the hub creates a new one.
      */
     private static Hub.Registry registry(Hub hub) {
         return hub.registry();

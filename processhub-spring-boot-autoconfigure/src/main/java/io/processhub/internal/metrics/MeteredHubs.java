@@ -30,8 +30,8 @@ public final class MeteredHubs implements MeterBinder {
     }
 
     /**
-     * Each event type has its own listener, because a listener for all events would make
-     * the hub publish every registry change.
+     * Count a takeover. Each event type has its own listener method, because a listener
+     * for all events would make the hub publish an event for every registry change.
      */
     @EventListener
     void takenOver(PayloadApplicationEvent<ProcessHubEvent.ChildTakenOver> event) {

@@ -15,8 +15,8 @@ import io.processhub.ProcessHubEvent;
 final class MoveTimes {
 
     /**
-     * Bounds the pending moves, because a child that is stopped during its move never
-     * starts.
+     * The maximum number of unfinished moves that are tracked. Without a limit they would
+     * accumulate, because a child that is stopped during its move never starts.
      */
     private static final int MAX_IN_FLIGHT = 10_000;
 

@@ -36,8 +36,8 @@ public final class ObservedChildren implements ChildObserver {
 
     /**
      * Create an observer for the children of all hubs.
-     * @param registry supplies the registry lazily, so that a hub does not initialize it
-     * early
+     * @param registry supplies the observation registry on first use, so that creating a
+     * hub does not force that bean to be created
      */
     public ObservedChildren(Supplier<ObservationRegistry> registry) {
         this.registry = registry;

@@ -38,8 +38,7 @@ public final class ArgsError {
 
     /** Describe why an object cannot be serialized as JSON. */
     static String ofObject(Object args, JacksonException ex) {
-        return args.getClass().getName() + " (expected: a value that can be serialized as JSON; " + location(ex, ": ")
-                + rootMessage(ex) + ")";
+        return args.getClass().getName() + " cannot be serialized as JSON: " + location(ex, ": ") + rootMessage(ex);
     }
 
     /** Describe why a string is not valid JSON or does not match a type. */
@@ -48,7 +47,7 @@ public final class ArgsError {
             return of(ValueJson.PLAIN.tree(json), ResolvableType.forType(type).resolve(Object.class), ex);
         }
         catch (JacksonException noJson) {
-            return shortened(json) + " (expected: JSON; " + rootMessage(noJson) + ")";
+            return shortened(json) + " is not valid JSON: " + rootMessage(noJson);
         }
     }
 
@@ -81,8 +80,9 @@ public final class ArgsError {
     }
 
     /**
-     * Return the expected type. For a missing value, Jackson's Kotlin module reports the
-     * declaring class instead of the property's type.
+     * Return the type that the invalid value should have had. For a missing value,
+     * Jackson's Kotlin module reports the declaring class, so the property's type is
+     * looked up in that class.
      */
     private static Class<?> target(MismatchedInputException mismatch, Class<?> type) {
         Class<?> target = mismatch.getTargetType();
@@ -92,8 +92,9 @@ public final class ArgsError {
     }
 
     /**
-     * Look for a misspelled property. Jackson calls a record's constructor before it
-     * checks for unknown properties, so a misspelled name surfaces as a missing value.
+     * Describe the first unknown property of the invalid object, or return {@code null}
+     * if there is none. Jackson calls a record's constructor before it checks for unknown
+     * properties, so it reports a misspelled name only as a missing value.
      */
     private static @Nullable String misspelt(JsonNode tree, Class<?> type, JacksonException ex) {
         List<JacksonException.Reference> path = ex.getPath();

@@ -19,9 +19,10 @@ import org.springframework.core.ResolvableType;
 public record ArgsJson(ValueJson json) {
 
     /**
-     * Serialize arguments and verify that they can be read back. Arguments that are given
-     * as JSON or as a map must not have unknown properties. In an instance of the
-     * declared type, such properties are computed values and are harmless.
+     * Serialize arguments and verify that they can be read back. Unknown properties are
+     * rejected if the arguments are given as JSON or as a map. They are ignored if the
+     * arguments are an instance of the declared type, because they then come from getters
+     * that compute their values.
      * @param args an instance of the type, JSON, or any value that binds to the type
      * @throws ChildTypes.InvalidArgsException if the arguments do not match the type or
      * are too large

@@ -44,7 +44,9 @@ public final class ChildClient implements InvocationHandler {
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * Entity proxies are created for a single call, so their methods are inspected once.
+     * Caches the callable methods of each interface. A proxy for an entity is often
+     * created for a single call, so inspecting the interface for each proxy would be
+     * slow.
      */
     private static final ClassValue<Map<Method, Target>> TARGETS = new ClassValue<>() {
         @Override
@@ -75,7 +77,8 @@ public final class ChildClient implements InvocationHandler {
         this.options = options;
         this.targets = TARGETS.get(api);
         if (this.targets.isEmpty()) {
-            // Unsupported methods are tolerated only if another method can be called.
+            // None of the methods has a supported return type, so fail now instead of at
+            // the first call.
             Arrays.stream(api.getMethods()).filter((method) -> !method.isDefault()).findFirst().ifPresent((method) -> {
                 throw new IllegalArgumentException(Target.unsupportedReturnTypeMessage(method));
             });
@@ -249,7 +252,7 @@ public final class ChildClient implements InvocationHandler {
             throws Throwable {
         Class<?> api = method.getDeclaringClass();
         if (Modifier.isPublic(api.getModifiers())) {
-            // JDK interfaces do not allow a private lookup.
+            // Avoid the private lookup below, which JDK interfaces do not allow.
             return InvocationHandler.invokeDefault(proxy, method, args);
         }
         return MethodHandles.privateLookupIn(api, MethodHandles.lookup())

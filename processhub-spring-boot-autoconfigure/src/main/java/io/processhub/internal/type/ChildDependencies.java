@@ -35,8 +35,8 @@ import org.springframework.util.ReflectionUtils;
 final class ChildDependencies {
 
     /**
-     * Dependency types that are skipped, because they may be empty or resolving them
-     * would create beans.
+     * Dependency types that are not verified. They may legitimately be empty, and
+     * resolving them could create beans.
      */
     private static final List<Class<?>> LENIENT = List.of(Optional.class, Collection.class, Map.class);
 

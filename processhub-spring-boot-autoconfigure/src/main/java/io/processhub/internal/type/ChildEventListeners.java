@@ -59,7 +59,11 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Runs before the singletons are created, which may publish events. */
+    /**
+     * Replace Spring's listeners for child beans with listeners that forward events to
+     * the running children. This happens before the singletons are created, because they
+     * may already publish events.
+     */
     @Override
     public void initialize(ConfigurableListableBeanFactory beans) {
         ApplicationEventMulticaster multicaster = beans.getBean(
@@ -80,7 +84,9 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
     }
 
     /**
-     * Suppress Spring's listener for a child. Other beans may inherit the same method.
+     * Return a listener that does nothing if the bean is a child, which receives its
+     * events through {@link ChildBean}. Any other bean that inherits the same method gets
+     * Spring's usual listener.
      */
     @Override
     public ApplicationListener<?> createApplicationListener(String beanName, Class<?> type, Method method) {
@@ -98,7 +104,8 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
     }
 
     /**
-     * Return the subscriptions of a bean, or {@code null} if another context defines it.
+     * Return the child bean with the given name, or {@code null} if another application
+     * context defines it.
      */
     @Nullable ChildBean find(String beanName) {
         return this.children.get(beanName);
@@ -121,8 +128,9 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /**
-         * Register the listeners of a class, once. For a bean method, the actual class
-         * may be known only after the method has returned an instance.
+         * Register the event listeners of a class, unless they are already registered.
+         * This is also called for each new bean, because a {@code @Bean} method may
+         * return a subclass of its declared type.
          */
         void inspect(Class<?> type) {
             this.inspected.computeIfAbsent(type, (_) -> {
@@ -136,8 +144,9 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /**
-         * Register the listener methods. Only Spring's own processor can set up their
-         * conditions, so it is run against a context that contains just this bean.
+         * Register the {@code @EventListener} methods of a class. Only Spring's {@link
+         * EventListenerMethodProcessor} can set up their conditions, so it is run against
+         * an application context that contains just this bean.
          */
         private void registerMethods(Class<?> type) {
             DefaultListableBeanFactory beans = new DefaultListableBeanFactory(context().getBeanFactory());
@@ -168,7 +177,8 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
     }
 
     /**
-     * A context with its own beans that delegates listeners and events to the real one.
+     * An application context that has its own beans, but passes listeners and events on
+     * to the real application context.
      */
     private static final class ContextView extends GenericApplicationContext {
 
@@ -195,7 +205,10 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
 
     }
 
-    /** Stands in for a child that implements {@link ApplicationListener}. */
+    /**
+     * Forwards events to the running children of a class that implements {@link
+     * ApplicationListener}.
+     */
     private record InterfaceListener(ChildBean child, Class<?> type) implements GenericApplicationListener {
 
         @Override

@@ -3,7 +3,10 @@ package io.processhub.internal.type;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Runs local tasks on one incarnation of a child, in order with its calls. */
+/**
+ * Runs tasks, such as event listeners and scheduled methods, on a child that is running
+ * on this member. The tasks are queued in order with the child's calls.
+ */
 public interface ChildInbox {
 
     /**

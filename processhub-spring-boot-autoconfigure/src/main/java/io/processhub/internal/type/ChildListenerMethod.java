@@ -14,9 +14,9 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
 
 /**
- * Adapters for the listener methods of a child. Spring matches the event, evaluates the
- * condition and awaits the transaction on the publisher's thread; only the invocation
- * goes through the mailboxes of the children.
+ * Adapters for the event listener methods of a child. Spring still matches the event,
+ * evaluates the condition and waits for the transaction on the publisher's thread. Only
+ * the method invocation itself is queued for each running child.
  */
 final class ChildListenerMethod {
 
@@ -86,7 +86,10 @@ final class ChildListenerMethod {
 
     }
 
-    /** Loaded only on demand, because spring-tx is optional. */
+    /**
+     * The adapter for {@code @TransactionalEventListener} methods. This class is loaded
+     * only when it is needed, because spring-tx is optional.
+     */
     private static final class Transactional extends TransactionalApplicationListenerMethodAdapter {
 
         private final ChildEventListeners.ChildBean child;

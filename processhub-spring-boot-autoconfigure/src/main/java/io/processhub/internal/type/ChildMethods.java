@@ -48,8 +48,10 @@ public final class ChildMethods {
     private final boolean concurrent;
 
     /**
-     * Whether the most recent child of this type failed to signal in time that it was
-     * ready for calls, which it does by checking whether it is active.
+     * Whether the most recently started child of this type failed to signal in time that
+     * it was ready for calls. If so, calls to the next child wait less long for that
+     * signal. A child gives the signal by using its context, for example by checking
+     * whether it is active.
      */
     private volatile boolean silent;
 
@@ -93,7 +95,10 @@ public final class ChildMethods {
                     .getDeclaringClass() != method.getDeclaringClass();
     }
 
-    /** Add a method. If an interface narrows a return type, the narrower one is used. */
+    /**
+     * Add a callable method. If an interface redeclares the method with a narrower return
+     * type, that declaration is used.
+     */
     private void add(Class<?> api, Method method) {
         this.targets.merge(id(api, method), target(method), (one,
                 other) -> one.method().getReturnType().isAssignableFrom(other.method().getReturnType()) ? other : one);
@@ -105,7 +110,10 @@ public final class ChildMethods {
         return new Target(method, parameters(method, owner), reply(method, owner));
     }
 
-    /** Return a method's parameter types, with generics resolved against the owner. */
+    /**
+     * Return a method's parameter types, with type variables replaced by the type
+     * arguments of {@code owner}.
+     */
     static Type[] parameters(Method method, ResolvableType owner) {
         return Arrays.stream(method.getGenericParameterTypes())
             .map((parameter) -> DeclaredTypes.of(parameter, owner))
@@ -135,7 +143,8 @@ public final class ChildMethods {
     }
 
     /**
-     * Return whether children of this type appear not to check whether they are active.
+     * Return whether the most recently started child of this type failed to signal in
+     * time that it was ready for calls.
      */
     public boolean isSilent() {
         return this.silent;

@@ -20,9 +20,9 @@ import org.springframework.scheduling.support.PeriodicTrigger;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /**
- * Runs the scheduled methods of one incarnation. Each method has a virtual thread that
- * queues one execution and waits for it, so executions never pile up and a slow child
- * does not delay other children.
+ * Runs the {@code @Scheduled} methods of one running child. Each method has its own
+ * virtual thread, which queues one execution and waits for it to finish. Executions
+ * therefore never pile up, and a slow child does not delay other children.
  */
 final class ChildSchedule {
 
@@ -69,7 +69,7 @@ final class ChildSchedule {
             }
         }
         catch (InterruptedException | ExecutionException ex) {
-            // The incarnation has ended.
+            // The child has ended, so stop scheduling its method.
         }
     }
 

@@ -25,9 +25,12 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Hides children from Spring's scheduler, which would start their {@link Scheduled}
- * methods as soon as the bean is created. Spring runs every
- * {@link MergedBeanDefinitionPostProcessor} after the other post-processors, so
- * implementing that interface places this one directly before the scheduler's.
+ * methods as soon as the bean is created.
+ * <p>
+ * This post-processor must run directly before {@link
+ * ScheduledAnnotationBeanPostProcessor}. It implements {@link
+ * MergedBeanDefinitionPostProcessor} only for that reason: Spring runs post-processors of
+ * that type after all others.
  */
 public final class ChildScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, Ordered {
 
@@ -54,7 +57,9 @@ public final class ChildScheduling implements MergedBeanDefinitionPostProcessor,
     }
 
     /**
-     * Returning null ends the chain, so the remaining processors are called from here.
+     * Skip Spring's scheduling post-processor for a child that has scheduled methods.
+     * Returning {@code null} skips all remaining post-processors, so this method calls
+     * the others itself.
      */
     @Override
     public @Nullable Object postProcessAfterInitialization(Object bean, String name) {
@@ -89,7 +94,8 @@ public final class ChildScheduling implements MergedBeanDefinitionPostProcessor,
         if (!isScheduled(bean) || processors().noneMatch(ScheduledAnnotationBeanPostProcessor.class::isInstance)) {
             return null;
         }
-        // Without a scheduler, the processor only parses the annotations.
+        // This post-processor is given no scheduler, so it parses the annotations without
+        // running the methods.
         ScheduledAnnotationBeanPostProcessor parser = new ScheduledAnnotationBeanPostProcessor();
         parser.setEmbeddedValueResolver(new EmbeddedValueResolver(beans()));
         parser.postProcessAfterInitialization(bean, name);

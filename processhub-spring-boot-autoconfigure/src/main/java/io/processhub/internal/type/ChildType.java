@@ -27,12 +27,12 @@ import org.springframework.core.ResolvableType;
  * {@link HubProcess}.
  *
  * @param name the value of the annotation
- * @param beanName the name of the bean that is created for each incarnation
+ * @param beanName the name of the bean that is created each time a child starts
  * @param type the bean class, as far as it is known without creating an instance
  * @param declared the bean type with its generics, which a bean method may declare
  * @param argsType the type argument {@code A} of {@code ChildProcess<A>}
  * @param beans the bean factory that defines the bean
- * @param annotation its annotation
+ * @param annotation the bean's annotation
  * @param idleTimeout the idle timeout of an entity type, otherwise null
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
@@ -63,7 +63,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
                     "Child type '" + name + "': bean '" + beanName + "' of " + type.getName() + " has the scope '"
                             + beans.getMergedBeanDefinition(beanName).getScope()
                             + "', so all of its children would share one instance.",
-                    "Each incarnation of a child needs its own instance: remove the other @Scope annotation,"
+                    "Each running child needs its own instance: remove the other @Scope annotation,"
                             + " or add @Scope(\"prototype\") to the @Bean method.");
         }
         if (isBuiltByConstructor(beans.getMergedBeanDefinition(beanName)) && hasAmbiguousConstructors(type)) {
@@ -128,8 +128,8 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     /**
-     * Return the declared type. A bean method may declare generics that the class does
-     * not.
+     * Return the bean's type with its generics. The bean definition is preferred, because
+     * a {@code @Bean} method may declare type arguments that the class does not.
      */
     private static ResolvableType declared(String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
         ResolvableType declared = beans.getMergedBeanDefinition(beanName).getResolvableType();
@@ -137,7 +137,9 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     /**
-     * A child without {@code run} declares its arguments through its context parameter.
+     * Return the type of a child's arguments. This is the type argument of {@link
+     * ChildProcess} or, if the child has no {@code run} method, of the {@link
+     * ChildContext} parameter of its constructor.
      */
     static ResolvableType argsTypeOf(ResolvableType declared) {
         if (ChildProcess.class.isAssignableFrom(declared.toClass())) {
@@ -153,7 +155,10 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
             .orElse(ResolvableType.forClass(Void.class));
     }
 
-    /** Return whether instances might implement {@link Handover}. */
+    /**
+     * Return whether children of this type might have state. If only an interface of the
+     * bean is known, its class might still implement {@link Handover}.
+     */
     boolean mayHaveState() {
         return this.type.isInterface() || hasState();
     }

@@ -20,9 +20,9 @@ import org.springframework.beans.factory.support.RegisteredBean;
 import org.springframework.core.ResolvableType;
 
 /**
- * Registers ahead-of-time hints for the reflection that hubs use on each child type: its
+ * Registers ahead-of-time reflection hints for each child type. The hints cover the
  * arguments, state and messages, which are serialized as JSON, and the interfaces through
- * which it can be called.
+ * which the child can be called.
  */
 final class ChildTypeHints implements BeanRegistrationAotProcessor {
 

@@ -16,8 +16,9 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
 /**
- * Port to the application's beans. Provides the child types that this member knows, and
- * creates their instances. Implementations are thread-safe.
+ * Provides the child types that this member knows, and creates their beans. The hub
+ * accesses the application's beans through this interface. Implementations are
+ * thread-safe.
  */
 public interface ChildTypes {
 
@@ -42,7 +43,8 @@ public interface ChildTypes {
     }
 
     /**
-     * Return the spec with which a child starts. Runs on the child's own thread.
+     * Apply the application's customizations to a spec before the child starts. Runs on
+     * the child's own thread.
      * @throws RuntimeException if the child must not start
      */
     default ChildSpec customize(ChildSpec spec) {
@@ -83,7 +85,10 @@ public interface ChildTypes {
         return false;
     }
 
-    /** Return false only for a type that has opted out of the durable store. */
+    /**
+     * Return whether children of a type may be saved in the durable store. Returns {@code
+     * false} only if the type is known to have opted out.
+     */
     default boolean isDurable(String type) {
         return true;
     }
@@ -94,7 +99,7 @@ public interface ChildTypes {
     }
 
     /**
-     * Create the bean and the arguments for one incarnation of a child. Runs on the
+     * Create the bean and deserialize the arguments for one start of a child. Runs on the
      * child's own thread.
      * @throws Exception if the bean cannot be created
      */
@@ -109,10 +114,13 @@ public interface ChildTypes {
         };
     }
 
-    /** The bean of one incarnation. */
+    /** The bean that was created for one start of a child. */
     interface Instance {
 
-        /** Return the bean as a process; only if it {@linkplain #hasRun() is one}. */
+        /**
+         * Return the bean as a {@link ChildProcess}. Call this method only if {@link
+         * #hasRun()} returns {@code true}.
+         */
         ChildProcess<@Nullable Object> process();
 
         default Object bean() {
@@ -125,7 +133,10 @@ public interface ChildTypes {
 
         @Nullable Object args();
 
-        /** Make the full context available to the bean when the child starts. */
+        /**
+         * Connect the {@link ChildContext} that was injected into the bean to the child,
+         * which is now starting.
+         */
         default void begin(ChildContext<@Nullable Object> child) {
         }
 
@@ -134,7 +145,10 @@ public interface ChildTypes {
             return ResolvableType.forClass(ClassUtils.getUserClass(AopUtils.getTargetClass(bean())));
         }
 
-        /** Prepare the bean's listeners and scheduled methods to run through an inbox. */
+        /**
+         * Prepare the bean's event listeners and scheduled methods, so that they are
+         * queued in order with the child's calls.
+         */
         default void attach(ChildInbox inbox) {
         }
 

@@ -15,19 +15,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Copies a business exception from a child to its caller, as its message and the JSON of
- * the fields that the application's classes declare. The cause and the stack trace are
- * not copied. The caller instantiates only subtypes of the exceptions that its own
- * interface declares, and runs none of their constructors or deserialization methods.
+ * Copies a business exception from a child to its caller. The copy consists of the
+ * message and the fields that the application's classes declare, as JSON. The cause and
+ * the stack trace are not copied.
+ * <p>
+ * The caller instantiates only subtypes of the exceptions that its own interface
+ * declares. It runs none of their constructors or deserialization methods.
  */
 public final class DeclaredExceptions {
 
-    /** Entry in the context of a call whose caller receives declared exceptions. */
+    /**
+     * The name of the entry that a caller sends along with a call if it wants to receive
+     * declared exceptions as their own types.
+     */
     public static final String CONTEXT_ENTRY = "declared-exceptions";
 
     private static final Logger log = EscapingLogger.of(DeclaredExceptions.class);
 
-    /** Declaring one of these does not describe a business outcome. */
+    /**
+     * Exception types that are ignored in a {@code throws} clause, because they are too
+     * general to describe a business outcome.
+     */
     private static final Set<Class<?>> GENERAL = Set.of(Throwable.class, Exception.class, RuntimeException.class,
             Error.class, InterruptedException.class);
 
@@ -84,8 +92,9 @@ public final class DeclaredExceptions {
         while (!isOfJdk(jdkType)) {
             jdkType = jdkType.getSuperclass();
         }
-        // An application's constructor may compute its message, so it cannot be reused.
-        // javac warns about a direct reference to this factory.
+        // Call only the JDK superclass's constructor, because the application's own might
+        // alter the message. ReflectionFactory is loaded by name to avoid a javac
+        // warning.
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
         Constructor<?> constructor = (Constructor<?>) factory
             .getMethod("newConstructorForSerialization", Class.class, Constructor.class)

@@ -13,9 +13,9 @@ import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ChildContext} that is injected into a child's bean while it is created,
- * which can happen before the child has moved to this member. The key, arguments and
- * metadata are available immediately, and everything else once the child has started.
+ * The {@link ChildContext} that is injected into a child's bean while the bean is being
+ * created. At that point, the child may still be running on another member. Only the key,
+ * arguments and metadata are therefore available until the child has started here.
  */
 public final class EarlyContext implements ChildContext<@Nullable Object> {
 

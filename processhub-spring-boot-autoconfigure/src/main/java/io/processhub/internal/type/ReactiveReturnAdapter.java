@@ -35,7 +35,10 @@ public final class ReactiveReturnAdapter {
         return HAS_REACTOR && Reactor.adapter(type) != null;
     }
 
-    /** Return the type in which the values of a reactive type are transferred. */
+    /**
+     * Return the type that is sent to the caller in place of a reactive type, such as
+     * {@code List<T>} for {@code Flux<T>}.
+     */
     static ResolvableType content(ResolvableType type) {
         return Reactor.content(type);
     }

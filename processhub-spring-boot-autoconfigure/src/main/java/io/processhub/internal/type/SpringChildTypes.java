@@ -51,7 +51,10 @@ public final class SpringChildTypes
     /** Qualifier of the Jackson modules that customize the hub's serialization. */
     private static final String JSON = "processhub";
 
-    /** The context to inject into the bean that the current thread is creating. */
+    /**
+     * The {@link ChildContext} to inject into the bean that the current thread is
+     * creating.
+     */
     private static final ScopedValue<EarlyContext> BUILDING = ScopedValue.newInstance();
 
     private final ConfigurableListableBeanFactory beans;
@@ -125,8 +128,9 @@ public final class SpringChildTypes
     }
 
     /**
-     * Warn about child types in a child application context. The hub cannot use them,
-     * because such a context can be created and closed while the hub runs.
+     * Warn about child types that are defined in a descendant of the hub's application
+     * context. The hub cannot use them, because such a context can be created and closed
+     * while the hub runs.
      */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
@@ -151,8 +155,8 @@ public final class SpringChildTypes
     }
 
     /**
-     * Verify the dependencies of all child types now, because their beans are created
-     * much later.
+     * Verify the dependencies of all child types at application startup. Otherwise, a
+     * missing dependency would be noticed only when a child starts.
      * @throws org.springframework.beans.factory.UnsatisfiedDependencyException if a
      * dependency is missing
      */
@@ -235,8 +239,9 @@ public final class SpringChildTypes
     }
 
     /**
-     * Compare deserialized values, because another JVM may order a set or map
-     * differently.
+     * Return whether the serialized arguments are equivalent to the spec's. If the JSON
+     * differs, the deserialized values are compared, because another JVM may write a set
+     * or map in a different order.
      */
     @Override
     public boolean isSame(ChildSpec spec, Json written) {
@@ -268,7 +273,8 @@ public final class SpringChildTypes
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
             throw new IllegalStateException(
                     "A ChildSpecCustomizer changed child '" + spec.key() + "' of type '" + spec.type() + "' to '"
-                            + altered.key() + "' of type '" + altered.type() + "' (expected: the same key and type)");
+                            + altered.key() + "' of type '" + altered.type()
+                            + "'. Return a spec with the same key and type.");
         }
         return altered;
     }
@@ -402,7 +408,8 @@ public final class SpringChildTypes
         }
 
         /**
-         * Destroy the target bean, because a proxy may not expose its destroy callbacks.
+         * Stop the scheduled methods and destroy the bean. If the bean is a proxy, its
+         * target is destroyed, because the proxy may not expose the destroy callbacks.
          */
         @Override
         public void destroy() {

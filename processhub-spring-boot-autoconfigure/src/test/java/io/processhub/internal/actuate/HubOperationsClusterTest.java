@@ -82,10 +82,10 @@ class HubOperationsClusterTest {
                     400 | reset-cluster-size | {}                 | members: not set (expected: 1 or more)
                     400 | reset-cluster-size | {"members": "two"} | members: two (expected: 1 or more)
                     400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)
-                    400 | reset-cluster-size | {"members": 9}     | members: 9 (expected: at most 3, the number of visible members
-                    400 | drain              | {"member": "x"}    | member: x (expected: boot id
-                    400 | pause-moves        | {"member": "a"}    | member: unknown parameter (expected: none)
-                    400 | resume-moves       | {"member": "a"}    | member: unknown parameter (expected: none)
+                    400 | reset-cluster-size | {"members": 9}     | members: 9 is more than the number of visible members (3)
+                    400 | drain              | {"member": "x"}    | member: x (expected: the address or boot ID
+                    400 | pause-moves        | {"member": "a"}    | member: unknown parameter; this request takes no parameters
+                    400 | resume-moves       | {"member": "a"}    | member: unknown parameter; this request takes no parameters
                     400 | stop               | {"ids": "a"}       | ids: unknown parameter (expected: id); did you mean 'id'?
                     400 | start              | {"id": "a"}        | type: not set (expected: a child type)
                     400 | start              | {"id": "a", "type": "idel"} | idel
@@ -94,9 +94,9 @@ class HubOperationsClusterTest {
                     400 | weight             | {}                 | weight: not set (expected: a number greater than 0, at most 1000)
                     400 | weight             | {"weight": 0}      | weight: 0.0 (expected: more than 0, at most 1000)
                     404 | restrat            | {"id": "parked"}   | did you mean 'restart'?
-                    400 | move               | {"id": "c00001"}   | member: not set (expected: boot id
+                    400 | move               | {"id": "c00001"}   | member: not set (expected: the address or boot ID
                     404 | move               | {"id": "nobody", "member": "x"} | there is no child 'nobody'
-                    400 | move               | {"id": "c00001", "member": "x"} | member: x (expected: boot id
+                    400 | move               | {"id": "c00001", "member": "x"} | member: x (expected: the address or boot ID
                     """)
     void invalidOperationReturnsProblemDetail(int status, String operation, String body, String detail) {
         Response answer = CLUSTER.writable().post(HUB + "/" + operation, body);

@@ -105,8 +105,8 @@ class DistributionStrategiesClusterTest {
             TestMember member = hubs.join();
             StartResult none = member.template.startAll(idle(0, 1)).get(30, TimeUnit.SECONDS);
             assertThat(none.errors()).extracting(ChildError::message)
-                .containsExactly("child 'c0': the child has no mapping (expected: member names,"
-                        + " set with StartOptions.mapping or ChildSpec.boundTo)");
+                .containsExactly("child 'c0': the child is not mapped to any member;"
+                        + " set member names with StartOptions.mapping or ChildSpec.boundTo");
             StartResult other = member.template
                 .startAll(idle(0, 2), StartOptions.defaults().mapping("c1", List.of("nowhere:1")))
                 .get(30, TimeUnit.SECONDS);

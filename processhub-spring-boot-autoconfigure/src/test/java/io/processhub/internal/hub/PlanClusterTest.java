@@ -155,7 +155,7 @@ class PlanClusterTest {
                 .withMessage("leave: other (expected: one of [" + alone.id() + "])");
             assertThatIllegalArgumentException()
                 .isThrownBy(() -> alone.template.plan(Change.join(alone.hub.localMember().name())))
-                .withMessageEndingWith("(expected: an address that no current member uses)");
+                .withMessageEndingWith("is already the address of a member; specify an unused address");
             assertThatIllegalArgumentException().isThrownBy(() -> Change.weight(alone.id(), 0))
                 .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
         }

@@ -63,7 +63,7 @@ class UnreadableStateTest {
                 .isThrownBy(() -> this.checkpoints.bytes().write(KEY, new Built("x"), Built.class))
                 .withMessageStartingWith("state of child 'a': " + Built.class.getName()
                         + " can be serialized but not deserialized, so it was not saved: ")
-                .withMessageContaining(" cannot be created from JSON (expected: ");
+                .withMessageContaining(" cannot be created from JSON. Use a record");
         }
     }
 

@@ -86,7 +86,7 @@ class ValueJsonTest {
         assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(" would lose its data: Jackson cannot ")
-            .withMessageContaining("(expected: a record, or a class with ");
+            .withMessageContaining("Use a record, or a class with ");
     }
 
     interface Priced {
@@ -127,9 +127,9 @@ class ValueJsonTest {
     @Test
     void errorExplainsWhyClassCannotBeInstantiated() {
         Map<Object, String> needs = Map.of(new Offered(new Offered(null)),
-                "Priced is abstract and has no type information (expected: a sealed interface, ",
-                new Built(new Built.Builder()), "Built cannot be created from JSON (expected: a record, or ",
-                new Inner(), "Inner cannot be created without an enclosing instance (expected: a static class)");
+                "Priced is abstract and has no type information. Use a sealed interface ",
+                new Built(new Built.Builder()), "Built cannot be created from JSON. Use a record, or ",
+                new Inner(), "Inner cannot be created without an enclosing instance. Make the class static");
         needs.forEach((value, message) -> assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(message));

@@ -82,7 +82,7 @@ class ChildArgumentsTest {
                     [1, 2]                                              | [1,2] (expected: an object with symbol, poll, side, at, levels)
                     "text"                                              | "text" (expected: an object with symbol, poll, side, at, levels)
                     null                                                | no arguments were given (expected: an object with symbol, poll, side, at, levels)
-                    {"symbol":                                          | {"symbol": (expected: JSON; Unexpected end-of-input within/between Object entries)
+                    {"symbol":                                          | {"symbol": is not valid JSON: Unexpected end-of-input within/between Object entries
                     """)
     void invalidArgumentsAreRejectedWithPropertyName(String json, String message) {
         SpringChildTypes types = types(Feed.class);
@@ -96,7 +96,7 @@ class ChildArgumentsTest {
         SpringChildTypes types = types(Feed.class);
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", new Endless())))
-            .withMessageStartingWith(Endless.class.getName() + " (expected: a value that can be serialized as JSON; ");
+            .withMessageStartingWith(Endless.class.getName() + " cannot be serialized as JSON: ");
         assertThatExceptionOfType(ChildTypes.InvalidArgsException.class)
             .isThrownBy(() -> types.encode(ChildSpec.of("a", "feed", 42)))
             .withMessage("42 (expected: an object with symbol, poll, side, at, levels)");
