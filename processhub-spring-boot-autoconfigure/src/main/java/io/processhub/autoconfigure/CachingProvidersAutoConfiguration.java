@@ -37,9 +37,10 @@ public final class CachingProvidersAutoConfiguration {
     static final String CACHING = "javax.cache.Caching";
 
     /**
-     * Removes the provider after the application's beans have been registered and before
-     * Spring Boot counts the providers. Never matches, because there are no beans to
-     * define.
+     * Removes Hazelcast's provider as a side effect of being evaluated. Spring evaluates
+     * this condition after the application's beans have been registered, and before
+     * Spring Boot counts the providers. The condition never matches, because there are no
+     * beans to define.
      */
     static final class Selection implements ConfigurationCondition {
 
@@ -62,7 +63,9 @@ public final class CachingProvidersAutoConfiguration {
             return false;
         }
 
-        /** JCache keeps one list of providers for each class loader. */
+        /**
+         * Remove Hazelcast from the provider list that JCache keeps for the class loader.
+         */
         private static void removeHazelcast(Class<?> caching) {
             Method method = ClassUtils.getMethod(caching, "getCachingProviders");
             if (ReflectionUtils.invokeMethod(method, null) instanceof Iterable<?> providers) {

@@ -15,8 +15,8 @@ import com.hazelcast.core.LifecycleListener;
 /**
  * Restricts a Hazelcast cluster to members that know a shared secret. Hazelcast Community
  * checks only the cluster name before it admits a member, so a digest of the secret is
- * appended to that name. A member switches to the full name after it has logged the plain
- * name, and before it listens or connects.
+ * appended to that name. To keep the digest out of the log, a starting member appends it
+ * only after logging the cluster name, but before listening or connecting.
  * <p>
  * Anyone who can eavesdrop on the members' connections can copy the digest, but cannot
  * read the secret.
@@ -25,7 +25,10 @@ public final class ClusterSecret {
 
     private static final String MARK = "+secret";
 
-    /** Takes about 0.1 s, which slows down attempts to guess a short secret. */
+    /**
+     * The number of hash iterations. They take about 0.1 s, which slows down attempts to
+     * guess a short secret.
+     */
     private static final int ITERATIONS = 200_000;
 
     private static final int BITS = 160;

@@ -3,10 +3,10 @@ package io.processhub.hazelcast;
 import io.processhub.internal.hazelcast.bridge.SteadyClock;
 
 /**
- * A clock for Hazelcast that is not affected by steps of the wall clock, which could
- * split the cluster. ProcessHub installs such a clock automatically. If the application
- * uses Hazelcast before Spring starts, select this class with
- * {@code -Dcom.hazelcast.clock.impl=io.processhub.hazelcast.HazelcastClock}.
+ * A clock for Hazelcast that ignores jumps of the system time. Such a jump could
+ * otherwise split the cluster. ProcessHub installs such a clock automatically. If the
+ * application uses Hazelcast before Spring starts, select this class with {@code
+ * -Dcom.hazelcast.clock.impl=io.processhub.hazelcast.HazelcastClock}.
  */
 public final class HazelcastClock extends SteadyClock {
 

@@ -42,8 +42,8 @@ import io.processhub.runtime.RegistryStore;
 public final class HazelcastConfigs {
 
     /**
-     * Loopback addresses that no network interface lists, so Hazelcast cannot find them
-     * by itself.
+     * Matches loopback addresses other than 127.0.0.1. No network interface lists them,
+     * so they must be passed to Hazelcast explicitly.
      */
     private static final Pattern UNLISTED = Pattern.compile("127(?!\\.0\\.0\\.1$)(\\.\\d+){3}");
 
@@ -211,10 +211,11 @@ public final class HazelcastConfigs {
     }
 
     /**
-     * Use a dedicated port for members. By default, Hazelcast shares one port between
-     * members and clients. On that port, a connection to a frozen or disconnected member
-     * makes its output thread spin. Heartbeats on the other connections of that thread
-     * are then not sent, and a healthy member is suspected.
+     * Configure the network, with a port that only members use. By default, Hazelcast
+     * shares one port between members and clients. On a shared port, a connection to a
+     * paused or disconnected member keeps an output thread in a busy loop. That thread
+     * then sends no heartbeats on its other connections, so a healthy member appears to
+     * have failed.
      */
     private static void network(Config config, HazelcastSettings settings) {
         boolean fixedPort = settings.join().hasFixedPort();
@@ -257,23 +258,27 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.max.no.heartbeat.seconds", seconds(settings.heartbeatTimeout()))
             .setProperty("hazelcast.merge.first.run.delay.seconds", seconds(settings.mergeInterval()))
             .setProperty("hazelcast.merge.next.run.delay.seconds", seconds(settings.mergeInterval()))
-            // This also limits the retries to a member that still follows the old master.
-            // That member needs up to one more heartbeat to notice the failure. With the
-            // retry pause below, ten retries would take only 0.25 s, and the surviving
-            // members would split.
+            // When the master (the oldest member) fails, its successor contacts the other
+            // members. One of them may need another heartbeat to notice the failure. This
+            // timeout also limits the number of retries, so it must be high: with the retry pause below, ten retries
+			// would end after only 0.25 s, and the surviving members
+            // would split.
             .setProperty("hazelcast.mastership.claim.timeout.seconds", "60")
             .setProperty("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "0")
             .setProperty("hazelcast.invocation.retry.pause.millis", "50")
-            // A backup is never acknowledged if its partition is migrating. By default
-            // the caller, possibly a moving child, would wait 5 s for it.
+            // Wait only briefly for a backup, because a backup is never acknowledged
+            // while its partition migrates. By default the caller, possibly a moving
+            // child, would wait 5 s.
             .setProperty("hazelcast.operation.backup.timeout.millis", "100")
-            // A partition whose migration was interrupted rejects all calls until this
-            // timeout (5 minutes by default). A migration that is still running is not
-            // aborted.
+            // If the migration of a partition is interrupted, the partition rejects all
+            // calls until this timeout expires (5 minutes by default). A short timeout is
+            // safe, because it does not abort a running migration.
             .setProperty("hazelcast.partition.migration.timeout", "5")
-            // A closed connection is retried four times, after one to two times this
-            // interval, before its member is removed. A live process accepts the first
-            // retry even during a JVM pause, because the kernel completes the handshake.
+            // Detect a dead process quickly. Hazelcast tries four times to reopen a
+            // closed connection before it removes the member, and waits one to two times
+            // this interval (in ms) before each attempt. A live process accepts the first
+            // attempt even during a JVM pause, because the kernel completes the
+            // handshake.
             .setProperty("hazelcast.connection.monitor.interval", "5")
             .setProperty("hazelcast.operation.call.timeout.millis", String.valueOf(settings.callTimeout().toMillis()))
             .setProperty("hazelcast.graceful.shutdown.max.wait", seconds(settings.shutdownTimeout()));

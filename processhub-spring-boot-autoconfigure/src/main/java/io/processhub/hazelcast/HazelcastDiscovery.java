@@ -33,8 +33,8 @@ public final class HazelcastDiscovery {
     public static Config by(MemberDirectory directory, Config config) {
         join(config).getDiscoveryConfig()
             .addDiscoveryStrategyConfig(new DiscoveryStrategyConfig(new DirectoryDiscoveryStrategy.Factory(directory)));
-        // The second property also limits the wait of a member that finds no others.
-        // Members that appear later are merged.
+        // The second property also limits how long a starting member waits if it finds no
+        // other members. Members that start after that wait are added by a cluster merge.
         return config.setProperty("hazelcast.discovery.enabled", "true")
             .setProperty("hazelcast.wait.seconds.before.join", "1");
     }

@@ -98,7 +98,7 @@ public record HazelcastSettings(String clusterName, String bindAddress, int port
         return this.port >= DEFAULT.port && this.port < DEFAULT.port + DEFAULT.portCount;
     }
 
-    /** Hazelcast accepts only whole seconds. */
+    /** Return whether the duration is in whole seconds, as Hazelcast requires. */
     private static boolean isWhole(Duration duration) {
         return duration.toNanosPart() == 0 && duration.toSeconds() <= Integer.MAX_VALUE;
     }

@@ -62,7 +62,7 @@ class NextVersionClusterTest {
                 assertThat(CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct()).hasSize(2)
                     .anySatisfy((answer) -> assertThat(answer).isEmpty())
                     .anySatisfy((answer) -> assertThat(answer)
-                        .containsPattern("RegistryCommand number \\d+ is unknown to this version"));
+                        .containsPattern("RegistryCommand: type ID \\d+ is unknown to this version"));
             }
             assertThat(CHILDREN).allSatisfy((child) -> assertThat(old.apply("count " + child)).isEqualTo("3"));
         }

@@ -18,9 +18,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.javapoet.CodeBlock;
 
 /**
- * Fails the start of an application that was processed ahead of time if a
- * {@link BeanSwitch} has changed since. Spring evaluates conditions only during that
- * processing, so the new value would be silently ignored. Public for generated code only.
+ * Fails startup if a property that selects beans ({@link BeanSwitch}) has changed since
+ * ahead-of-time processing. Spring evaluates conditions only during that processing, so
+ * the new value would be silently ignored. This class is public only because generated
+ * code calls it.
  */
 public final class AotSwitchCheck {
 
@@ -52,7 +53,10 @@ public final class AotSwitchCheck {
         }
     }
 
-    /** Records the switches in the generated initializer. */
+    /**
+     * Generates code that passes the build-time state of each {@link BeanSwitch} to
+     * {@link AotSwitchCheck#register}.
+     */
     static final class Recorder implements BeanFactoryInitializationAotProcessor {
 
         @Override

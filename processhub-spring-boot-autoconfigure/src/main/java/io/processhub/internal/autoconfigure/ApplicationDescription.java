@@ -21,8 +21,9 @@ final class ApplicationDescription {
 
     static Member.Application of(Environment environment, ChildTypes types, Collection<String> sources,
             StaticChildren children) {
-        // An empty set would mean "unknown". A member without child types sends the empty
-        // name instead, which no type can have.
+        // Other members read an empty set as "the child types are unknown". A member
+        // without child types therefore sends a set that contains only "", which is not a
+        // valid type name.
         Set<String> known = types.names().isEmpty() ? Set.of("") : Set.copyOf(types.names());
         return new Member.Application(environment.getProperty("spring.application.name", ""),
                 environment.getProperty("spring.application.version", ""), known, Set.copyOf(sources),

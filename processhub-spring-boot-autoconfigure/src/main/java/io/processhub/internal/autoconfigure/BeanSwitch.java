@@ -13,9 +13,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * The properties that decide which beans the auto-configurations define. The names of
- * several hubs, the primary hub and durability are not among them, because
- * {@link HubRegistrar} runs again when the application starts.
+ * The properties that decide which beans the auto-configurations define. Ahead-of-time
+ * processing fixes these decisions at build time. The hub names, the primary hub and the
+ * durability store are not listed, because {@link HubRegistrar} reads them again at each
+ * startup.
  */
 enum BeanSwitch {
 
@@ -44,7 +45,7 @@ enum BeanSwitch {
         this.properties = properties;
     }
 
-    /** Return the properties, as the subject of a sentence. */
+    /** Return the property names, worded to begin an error message. */
     String properties() {
         return this.properties;
     }
@@ -62,12 +63,16 @@ enum BeanSwitch {
         };
     }
 
-    /** Return whether another value at run time would be ignored by these beans. */
+    /**
+     * Return whether ahead-of-time processing of these beans fixes this switch, so that a
+     * different value at run time would be ignored.
+     */
     boolean isFixedIn(ConfigurableListableBeanFactory beans, Environment environment) {
         boolean hasHub = beans.getBeanNamesForType(ManagedMember.class, true, false).length > 0;
         Predicate<String> present = (name) -> hasHub && ClassUtils.isPresent(name, beans.getBeanClassLoader());
         return switch (this) {
-            // If it is on and there is no hub, the auto-configuration is excluded.
+            // If the property is true but there is no hub, the application has excluded
+            // the auto-configuration, so the property is irrelevant.
             case ENABLED -> hasHub || !isOn(environment);
             case SEVERAL_HUBS -> hasHub;
             case HAZELCAST_FILE -> beans.containsBeanDefinition(HazelcastConfiguration.OWN)
@@ -76,7 +81,8 @@ enum BeanSwitch {
             case DISCOVERY -> present.test("org.springframework.cloud.client.discovery.DiscoveryClient");
             case HEALTH -> present.test("org.springframework.boot.health.contributor.HealthIndicator");
             case INFO -> present.test(ACTUATOR);
-            // Actuator can hide an existing endpoint at run time.
+            // Only "off" is fixed, because Actuator can still hide an existing endpoint
+            // at run time.
             case ENDPOINT -> present.test(ACTUATOR) && !isOn(environment);
         };
     }
@@ -90,7 +96,10 @@ enum BeanSwitch {
                 environment.getProperty(prefix + ".defaults.enabled", Boolean.class, true));
     }
 
-    /** Lets Actuator's own condition evaluate its many properties. */
+    /**
+     * Tests whether the endpoint is available. Many properties affect that, so this class
+     * reuses Actuator's own condition.
+     */
     @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
     private static final class AvailableEndpoint {
 

@@ -60,7 +60,10 @@ public final class DatabaseArbitration {
                 action + ", or choose another strategy.", cause);
     }
 
-    /** A separate class, because it refers to optional dependencies. */
+    /**
+     * Holds the code that needs Spring JDBC, so that the outer class loads without that
+     * optional dependency.
+     */
     private static final class Jdbc {
 
         static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans,
@@ -73,7 +76,8 @@ public final class DatabaseArbitration {
                                 "there are several DataSources and none is @Primary: " + String.join(", ", names),
                                 "Mark one of them with @Primary", null);
             }
-            // Spring Boot runs schema initializers before it creates these beans.
+            // Create the JdbcOperations beans now. Spring Boot runs the schema
+            // initializers first, and they may create the table.
             beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
             });
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);

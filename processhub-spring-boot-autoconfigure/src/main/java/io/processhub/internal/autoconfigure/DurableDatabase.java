@@ -46,8 +46,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         if (database == null) {
             throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
         }
-        // Flyway, Liquibase or spring.sql.init may create the tables. Spring Boot runs
-        // them before it creates these beans.
+        // Create the JdbcOperations beans now. Spring Boot first runs Flyway, Liquibase
+        // and spring.sql.init, which may create the tables.
         beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
         });
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
@@ -90,7 +90,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         }
         catch (PermissionDeniedDataAccessException ex) {
             throw new HubStartException(
-                    "The database user may not read the table " + table + ": " + ex.getMessage() + ".",
+                    "The DataSource's user is not allowed to read the table " + table + ": " + ex.getMessage() + ".",
                     "Grant this user select, insert, update and delete on the table.", ex);
         }
         catch (DataAccessResourceFailureException | IllegalStateException ex) {

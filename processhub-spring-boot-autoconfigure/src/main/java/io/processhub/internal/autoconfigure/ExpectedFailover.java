@@ -18,13 +18,15 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
  */
 record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMaster) {
 
-    /** The time from a process's exit until Hazelcast removes its node. */
+    /** The time from the exit of a process until Hazelcast removes its member. */
     private static final Duration CLOSED_CONNECTION = Duration.ofMillis(500);
 
-    /** The time from a node's removal until its children start, with a margin. */
+    /**
+     * The time from a member's removal until its children start elsewhere, with a margin.
+     */
     private static final Duration TAKEOVER = Duration.ofSeconds(1);
 
-    /** How long a node waits before it replaces an unresponsive master. */
+    /** How long a member waits before it replaces an unresponsive Hazelcast master. */
     static final Duration NEW_MASTER = Duration.ofSeconds(5);
 
     static ExpectedFailover of(HubSettings settings, HazelcastHeartbeat heartbeat) {

@@ -61,7 +61,8 @@ public class HazelcastConfiguration {
             List<HubSettings> hubs = settings.orderedStream().toList();
             children.orderedStream().forEach(StaticChildren::specs);
             HazelcastMember.Starter starter = starters.getIfAvailable(() -> HazelcastMember::start);
-            // Without Spring Boot's Hazelcast module, nothing else starts a Config bean.
+            // Start a member from the application's Config bean, if there is one. Without
+            // Spring Boot's Hazelcast module, nothing else would.
             Config applications = configs.getIfUnique();
             if (applications != null) {
                 LeaseCheck.requireAll(hubs,
@@ -124,7 +125,9 @@ public class HazelcastConfiguration {
     @Configuration(proxyBeanMethods = false)
     public static class Completion {
 
-        /** Complete {@link Config} beans. */
+        /**
+         * Create the post-processor that adds the settings to each {@link Config} bean.
+         */
         @Bean
         static BeanPostProcessor processHubHazelcastConfigCompletion(ObjectProvider<HubMaps> maps,
                 ObjectProvider<ProcessHubProperties> properties) {
@@ -139,7 +142,7 @@ public class HazelcastConfiguration {
             };
         }
 
-        /** Completes a configuration that Spring Boot reads from a file. */
+        /** Adds the settings to a configuration that Spring Boot reads from a file. */
         @Configuration(proxyBeanMethods = false)
         @ConditionalOnClass(HazelcastConfigCustomizer.class)
         static class OfFile {

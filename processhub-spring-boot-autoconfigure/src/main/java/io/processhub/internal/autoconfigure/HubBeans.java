@@ -58,8 +58,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
 /**
- * Creates one bean of one hub. {@link HubRegistrar} calls the method for that bean, which
- * looks up the other beans that it needs.
+ * The factory methods for the beans of a hub. {@link HubRegistrar} creates an instance of
+ * this class for each bean and calls that bean's method. The method looks up the other
+ * beans that it needs.
  */
 public final class HubBeans {
 
@@ -91,8 +92,8 @@ public final class HubBeans {
     }
 
     /**
-     * Return another bean of this hub. A single hub looks it up by type, so that the
-     * application can provide its own.
+     * Return another bean of this hub. If the application has a single hub, the bean is
+     * looked up by type, so that the application can provide its own.
      */
     private <T> T get(Class<T> type) {
         return (this.view != null) ? dependency(beanName(this.view, type), type) : shared(type);
@@ -102,7 +103,10 @@ public final class HubBeans {
         return dependency(this.factory.resolveNamedBean(type).getBeanName(), type);
     }
 
-    /** Spring derives the shutdown order from the registered dependencies. */
+    /**
+     * Return a bean and register it as a dependency of the bean being created, so that
+     * Spring shuts them down in the right order.
+     */
     private <T> T dependency(String name, Class<T> type) {
         T bean = this.factory.getBean(name, type);
         this.factory.registerDependentBean(name, this.beanName);
@@ -118,8 +122,8 @@ public final class HubBeans {
     }
 
     /**
-     * Return the names of the application's beans that apply to this hub: the beans that
-     * are qualified with its name, and the beans that are not qualified with any hub's.
+     * Return the names of the application's beans that apply to this hub. A bean applies
+     * if its qualifier is this hub's name, or if it has no qualifier that names a hub.
      */
     private List<String> namesOf(Class<?> type) {
         List<String> hubs = HubNames.of(environment());
@@ -148,7 +152,8 @@ public final class HubBeans {
     }
 
     RegistryStore registryStore() {
-        // A disabled hub has no child types, so its children cannot be fully validated.
+        // Read only the IDs if the hub is disabled. Creating the full specs requires
+        // child types, which a disabled hub does not have.
         Stream<ChildKey> configured = this.properties.enabled()
                 ? get(StaticChildren.class).specs().stream().map(ChildSpec::key)
                 : this.properties.children()
@@ -197,8 +202,8 @@ public final class HubBeans {
     }
 
     /**
-     * A named hub creates only its own hooks, because the hook of another hub may depend
-     * on this hub.
+     * Collect the hooks of this hub. The hook beans of other hubs are not instantiated,
+     * because they may depend on this hub.
      */
     Hooks hooks() {
         Hooks hooks = new Hooks(Hooks.DEFAULT_TIMEOUT);
@@ -293,7 +298,10 @@ public final class HubBeans {
                 () -> startupMessage(hub, settings, node));
     }
 
-    /** The voters are not known yet, so the hub logs their number later. */
+    /**
+     * Return the message to log when the hub starts. It omits the number of voters, which
+     * the hub logs as soon as it is known.
+     */
     private String startupMessage(LocalHub hub, HubSettings settings, HubNode node) {
         Config config = node.hazelcast().getConfig();
         return "Hub '%s' runs on %s in cluster '%s'%s, members %s, strategies %s. %s; %s.".formatted(settings.hubId(),
@@ -312,8 +320,8 @@ public final class HubBeans {
 
     /**
      * The application's context and the optional beans that hubs use. The providers are
-     * injected because, unlike those of the bean factory, injected providers skip beans
-     * that are not default candidates.
+     * injected, because injected providers skip beans that are not default candidates.
+     * Providers obtained from the bean factory would include those beans.
      */
     public record Application(ConfigurableApplicationContext context, ObjectProvider<HazelcastInstance> instances,
             ObjectProvider<DataSource> databases, ObjectProvider<Hook<?>> hooks,

@@ -118,8 +118,8 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     /**
-     * Return whether the instance is a member. The class name is checked first, because a
-     * disconnected client cannot report its endpoint.
+     * Return whether the Hazelcast instance is a member rather than a client. The class
+     * name is checked first, because a disconnected client cannot report its endpoint.
      */
     static boolean isMember(HazelcastInstance hazelcast) {
         return !hazelcast.getClass().getName().startsWith("com.hazelcast.client.")
@@ -127,8 +127,8 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
     }
 
     /**
-     * Return the only member among the application's instances, or else the instance that
-     * Spring would inject.
+     * Choose among the application's Hazelcast instances. If exactly one is a member
+     * rather than a client, return it. Otherwise return the one that Spring would inject.
      */
     static HazelcastInstance memberOf(ObjectProvider<HazelcastInstance> applications) {
         List<HazelcastInstance> members = applications.stream().filter(HubNode::isMember).toList();

@@ -78,9 +78,10 @@ public final class HubRegistrar implements BeanRegistrar {
     }
 
     /**
-     * Qualify the beans of each named hub with the hub's name. A registrar cannot do
-     * that. Qualified elements are used because the qualifiers of bean definitions do not
-     * survive ahead-of-time processing.
+     * Qualify the beans of each named hub with the hub's name, which a {@link
+     * BeanRegistrar} cannot do. The qualifier is set with {@code setQualifiedElement},
+     * because one that is set with {@code addQualifier} is lost in ahead-of-time
+     * processing.
      */
     static void qualify(ConfigurableListableBeanFactory beans, Environment environment) {
         for (String hub : HubNames.of(environment)) {
@@ -101,7 +102,7 @@ public final class HubRegistrar implements BeanRegistrar {
     private static void requireDistinct(List<HubScopedProperties> hubs) {
         if (hubs.isEmpty()) {
             throw PropertyValidation.invalid("processhub.hubs", null,
-                    "No hub is enabled (expected: at least one, or processhub.enabled: false)", null);
+                    "No hub is enabled. Enable at least one hub, or set processhub.enabled to false.", null);
         }
         Map<String, HubScopedProperties> known = new HashMap<>();
         for (HubScopedProperties hub : hubs) {
@@ -115,7 +116,7 @@ public final class HubRegistrar implements BeanRegistrar {
     private static RuntimeException sameId(HubScopedProperties hub, HubScopedProperties other) {
         String id = hub.properties().hubId();
         return PropertyValidation.invalid(hub.realName("processhub.hub-id"), id,
-                id + " (expected: an ID that differs from that of hub '" + other.name() + "')", null);
+                "Hub '" + other.name() + "' already has the ID '" + id + "'. Give each hub its own ID.", null);
     }
 
     private static void requirePrimary(String primary, List<String> names) {
@@ -133,7 +134,8 @@ public final class HubRegistrar implements BeanRegistrar {
     private record Registration(BeanRegistry registry, @Nullable HubScopedProperties view, boolean primary) {
 
         void addAll(boolean enabled, boolean durable) {
-            // A member stores its share of the maps even if the hub is disabled on it.
+            // Register the map beans even if the hub is disabled on this member, because
+            // the member still stores its share of the hub's maps.
             add("processHubMapQuorum", MapQuorum.class, HubBeans::mapQuorum);
             add("processHubMaps", HubMaps.class, HubBeans::maps);
             if (durable) {
@@ -154,8 +156,8 @@ public final class HubRegistrar implements BeanRegistrar {
             add("processHubProfile", HubConfigSummary.class, HubBeans::summary);
             add("processHubLifecycle", HubLifecycle.class, HubBeans::lifecycle);
             add("processHubParts", HubParts.class, HubBeans::parts);
-            // The template of a single hub is conditional, which a registrar cannot
-            // express.
+            // ProcessHubAutoConfiguration defines the template of a single hub, because a
+            // registrar cannot express @ConditionalOnMissingBean.
             if (this.view != null) {
                 add("processHubTemplate", ProcessHubTemplate.class, HubBeans::template);
             }

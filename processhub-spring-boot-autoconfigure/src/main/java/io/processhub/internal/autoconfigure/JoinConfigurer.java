@@ -32,8 +32,8 @@ final class JoinConfigurer {
 
     private static final String PREFIX = "processhub.cluster";
 
-    private static final String NEEDS_COMMONS = "there is no bean of type %s (expected: Spring Cloud Commons present and"
-            + " enabled, or a different value)";
+    private static final String NEEDS_COMMONS = "This value requires Spring Cloud Commons, but there is no bean of type %s."
+    + " Add and enable Spring Cloud Commons, or choose another value.";
 
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
@@ -75,9 +75,9 @@ final class JoinConfigurer {
     }
 
     /**
-     * Return how long to wait for the other members. With its defaults, Eureka takes up
-     * to a minute to list a new instance, because its server and its clients each refresh
-     * every 30 s.
+     * Return how long to wait for the other members. The default is longer with a service
+     * registry: Eureka takes up to a minute to list a new instance, because its server
+     * and its clients each refresh every 30 s by default.
      */
     Duration maxWait() {
         Duration set = this.properties.join().maxWait();
@@ -138,8 +138,8 @@ final class JoinConfigurer {
         String address = MemberAddress.resolved(this.properties.bindAddress());
         if (mode == Mode.KUBERNETES && isLoopback(address)) {
             throw PropertyValidation.invalid(PREFIX + ".bind-address", address,
-                    address + " (expected: an address that other pods can reach, such as this pod's IP, or "
-                            + FIRST_NON_LOOPBACK + ")",
+                    "Other pods cannot reach the loopback address " + address + ". Use this pod's IP address, or "
+                    + FIRST_NON_LOOPBACK + ".",
                     null);
         }
         return address;

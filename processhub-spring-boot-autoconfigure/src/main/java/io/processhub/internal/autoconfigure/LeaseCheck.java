@@ -34,8 +34,9 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
     private static final String OUTAGE_NAME = "processhub.partition-tolerance.database.outage";
 
     /**
-     * Members stop two leases before the outage limit, and the next database response may
-     * take another lease.
+     * The minimum value of the {@code outage} property, in lease durations. Members stop
+     * their children two lease durations before that limit, and the next response from
+     * the database may take a third.
      */
     private static final int LEASES_IN_OUTAGE = 4;
 

@@ -14,10 +14,11 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 
 /**
- * Holds the Hazelcast member that ProcessHub starts if the application has no instance,
- * or has only clients of other clusters. A client can be recognized only after it has
- * been created. This bean is therefore not a {@code HazelcastInstance}, which would make
- * the application's injection points ambiguous.
+ * Holds the Hazelcast member that ProcessHub starts if the application has no Hazelcast
+ * instance, or has only clients of other clusters. Whether an instance is a client is
+ * known only after it has been created, so this bean always exists. It is not itself a
+ * {@code HazelcastInstance}, because a second bean of that type would make the
+ * application's injection points ambiguous.
  */
 final class ManagedMember implements DisposableBean {
 
@@ -62,8 +63,8 @@ final class ManagedMember implements DisposableBean {
     }
 
     /**
-     * Return this member, or {@code null} if one of the application's instances is a
-     * member.
+     * Return the member that ProcessHub starts, or {@code null} if the application
+     * already has a Hazelcast member of its own.
      */
     @Nullable HazelcastInstance unlessProvidedBy(ObjectProvider<HazelcastInstance> applications) {
         List<HazelcastInstance> instances = applications.stream().toList();

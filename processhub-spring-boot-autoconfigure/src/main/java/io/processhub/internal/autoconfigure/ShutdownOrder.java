@@ -29,8 +29,8 @@ import org.springframework.context.SmartLifecycle;
 public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
 
     /**
-     * After the hubs and the web server have stopped, and before plain {@code Lifecycle}
-     * beans such as the one that suspends a connection pool.
+     * The lifecycle phase. This bean stops after the hubs and the web server, but before
+     * plain {@code Lifecycle} beans such as the one that suspends a connection pool.
      */
     private static final int PHASE = 1;
 
@@ -86,7 +86,10 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
             .forEach((dependent) -> this.beans.registerDependentBean(dependency, dependent)));
     }
 
-    /** Stays running when the context is only paused, so that it sees the close. */
+    /**
+     * Return {@code true} even after the context has been paused, so that Spring calls
+     * {@link #stop} again when the context closes.
+     */
     @Override
     public boolean isRunning() {
         return this.started;
@@ -100,7 +103,8 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
         instancesOf(Hooks.class).forEach(Hooks::close);
         instancesOf(EventRelay.class).forEach(EventRelay::destroy);
         if (isDurable()) {
-            // An instance that the application owns is still needed by its other beans.
+            // Shut down only the Hazelcast member that ProcessHub started. Other beans
+            // may still need a member that the application owns.
             instancesOf(ManagedMember.class).forEach(ManagedMember::destroy);
         }
     }

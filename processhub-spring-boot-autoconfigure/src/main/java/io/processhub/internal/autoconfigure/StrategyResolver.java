@@ -70,7 +70,10 @@ final class StrategyResolver {
         }
     }
 
-    /** {@code @} and {@code *} have special meanings in Hazelcast's map names. */
+    /**
+     * Reject a hub ID that cannot be part of a Hazelcast map name, in which {@code @} and
+     * {@code *} have special meanings.
+     */
     private static void requireName(String hubId) {
         if (hubId.isBlank()) {
             throw PropertyValidation.invalid("processhub.hub-id", hubId, "blank (expected: a name)", null);

@@ -41,16 +41,21 @@ public final class TestRows implements DisposableBean {
         this.clusterEnded = clusterEnded;
     }
 
-    /** Isolate the arbiter and the durable children of a context that is alone. */
+    /**
+     * Give a test with a single application context its own rows for the arbiter and for
+     * durable children.
+     */
     public static void isolate(ConfigurableListableBeanFactory beans) {
         new TestRows(UUID.randomUUID(), true, () -> true).register(beans);
     }
 
     /**
-     * Isolate the arbiter of one member of a test cluster. Durable children keep their
-     * rows, so that a test can start a second cluster on them.
-     * @param cluster the same for all members
-     * @param clusterEnded whether the row may be deleted when this context closes
+     * Give a test cluster its own arbiter row. Call this for each member. The rows of
+     * durable children are not isolated, so that a test can restore the children in a
+     * second cluster.
+     * @param cluster the ID of the test cluster, which is the same for all its members
+     * @param clusterEnded whether the row may be deleted when this application context
+     * closes
      */
     public static void isolateArbiter(ConfigurableListableBeanFactory beans, UUID cluster,
             BooleanSupplier clusterEnded) {
@@ -79,8 +84,9 @@ public final class TestRows implements DisposableBean {
     }
 
     /**
-     * Return the {@code hub_id} of durable children. No other process can use an
-     * in-memory database, so a test sees the rows that it puts there itself.
+     * Return the {@code hub_id} for the rows of durable children. An in-memory database
+     * needs no isolation, because no other process can use it. The plain hub ID is used
+     * there, so that the hub finds rows that the test inserts.
      */
     static String idForChildren(String hubId, DataSource database, DurableTables tables, ListableBeanFactory beans) {
         TestRows test = beans.getBeanProvider(TestRows.class).getIfAvailable();

@@ -30,7 +30,10 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
 
     private static final Logger log = EscapingLogger.of(UnpooledHikariDataSource.class);
 
-    /** Makes Hikari call {@code getUsername} and {@code getPassword} of a subclass. */
+    /**
+     * The system property that makes Hikari read the credentials through {@code
+     * getUsername} and {@code getPassword}, which a subclass may override.
+     */
     private static final String LEGACY_CREDENTIALS = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
     private final DataSource application;
@@ -40,9 +43,9 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
     }
 
     /**
-     * Return unpooled connections if they are known to reach the same table as the
-     * application's. Otherwise return the application's {@code DataSource}, of which the
-     * arbiter then keeps one connection.
+     * Return a {@code DataSource} that bypasses the pool, if its connections are known to
+     * reach the same table as pooled ones. Otherwise return the application's {@code
+     * DataSource}. The arbiter then keeps one pooled connection open.
      * @param reachable whether the database can be queried now
      */
     static DataSource ifEquivalent(DataSource application, DurableTables tables, boolean reachable) {
@@ -50,7 +53,8 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
         if (application.getClass() == HikariDataSource.class) {
             return unpooled;
         }
-        // A wrapper or a subclass may change the connections that it hands out.
+        // A wrapper or a subclass may change the connections that it returns, so compare
+        // a pooled connection with an unpooled one.
         try {
             if (reachable && application.isWrapperFor(HikariDataSource.class)
                     && target(application).equals(target(unpooled)) && !tables.isArbiterMissingFrom(unpooled)) {
@@ -102,7 +106,10 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
                 : pool.getCredentials();
     }
 
-    /** The arbiter chooses the transaction settings itself. */
+    /**
+     * Apply the pool's catalog, schema and initialization SQL. The transaction settings
+     * are left to the arbiter.
+     */
     private static void initialize(Connection connection, HikariDataSource pool) throws SQLException {
         if (pool.getCatalog() != null) {
             connection.setCatalog(pool.getCatalog());

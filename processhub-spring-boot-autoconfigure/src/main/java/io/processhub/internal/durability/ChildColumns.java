@@ -29,9 +29,10 @@ import tools.jackson.databind.json.JsonMapper;
 public record ChildColumns(String hubId) {
 
     /**
-     * A row that is not a tombstone can be replaced by any row of the same epoch,
-     * regardless of version. Such rows have the same content, and the versions of a
-     * restored record start again from the beginning.
+     * The SQL condition for a row whose child has not been removed. Any row of the same
+     * epoch may replace such a row, regardless of the versions. This is safe because the
+     * two rows have the same content. It is necessary because version numbers start over
+     * when a record is restored from the database.
      */
     private static final String REPLACEABLE = "removed_at = 0";
 

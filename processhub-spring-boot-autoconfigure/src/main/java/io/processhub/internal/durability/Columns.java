@@ -7,10 +7,9 @@ import java.util.stream.Collectors;
 
 /**
  * The columns of a table whose rows have an epoch and a version.
- *
  * @param table the table name
  * @param keys the primary key columns
- * @param types all columns with their types, which omit lengths because a cast to a
+ * @param types the SQL type of each column; the types have no length, because a cast to a
  * length would truncate longer values
  * @param replaceable the condition under which any row of the same epoch may replace a
  * stored row; it must start with a column name

@@ -45,10 +45,11 @@ public enum Dialect {
     private static final String MICROSECONDS = "timestampdiff(microsecond, '1970-01-01 00:00:00', utc_timestamp(6))";
 
     /**
-     * Both the existence check and the comparison must be part of the insert: under READ
-     * COMMITTED no earlier query can lock a row that does not exist yet. Parameters go
-     * directly into {@code values}, because MySQL truncates those of a derived table to
-     * 65,535 bytes when the statement is prepared on the server.
+     * The upsert for MySQL and MariaDB, which leaves a row unchanged if it is newer than
+     * the one being written. It must be a single statement: under READ COMMITTED, a
+     * preceding query could not lock a row that does not exist yet. The parameters go
+     * directly into {@code values}, because server-side prepared statements in MySQL
+     * truncate the parameters of a derived table to 65,535 bytes.
      */
     private static final String UNLESS_NEWER = """
             insert into ${table} (${columns}) values (${marks})
@@ -111,9 +112,10 @@ public enum Dialect {
     }
 
     /**
-     * Return the transaction isolation level. With its default level, MySQL would lock
-     * more than the written rows. Other databases use their default, because Spring would
-     * query PostgreSQL's current level with an extra statement in every transaction.
+     * Return the transaction isolation level. MySQL and MariaDB use READ COMMITTED,
+     * because their default level would lock more than the written rows. Other databases
+     * keep their default, because setting a level would cost an extra query in every
+     * PostgreSQL transaction.
      */
     int isolation() {
         return (this == MYSQL || this == MARIADB) ? TransactionDefinition.ISOLATION_READ_COMMITTED
@@ -162,9 +164,10 @@ public enum Dialect {
     }
 
     /**
-     * MySQL evaluates assignments from left to right, and each one sees the results of
-     * those before it. The version is assigned first: once it equals the new version, the
-     * condition stays true for the remaining columns.
+     * Return the assignments for MySQL's upsert, each of which applies only if the stored
+     * row may be replaced. MySQL evaluates assignments from left to right, and each one
+     * sees the results of those before it. The version is therefore assigned first: once
+     * it equals the new version, the condition stays true for the remaining columns.
      */
     private static String conditionalUpdates(Columns columns) {
         String condition = columns.notNewer("%s", "values(%s)");

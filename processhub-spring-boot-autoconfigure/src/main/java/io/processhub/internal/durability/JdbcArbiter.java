@@ -28,15 +28,19 @@ import io.processhub.internal.runtime.Arbiter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Arbiter} that stores the voters in a database, with one row per hub. It holds
- * on to one connection, so that an exhausted pool cannot delay a response. Each change is
- * a single compare-and-set statement on the record's number. It may be used from any
- * thread, but by only one thread at a time.
+ * An {@link Arbiter} that stores the list of voters in a database, as one row ({@link
+ * ArbiterRecord}) per hub. It keeps one connection open, so that an exhausted pool cannot
+ * delay a response. Each change is a single compare-and-set statement on the record's
+ * sequence number. An arbiter may be used from any thread, but by only one thread at a
+ * time.
  * <p>
- * The column {@code seen} is positive once a voter has confirmed the record. It is 0 or 1
- * if the outage time applies; otherwise its magnitude is the record's timeout in
- * milliseconds. Earlier versions read every value but 1 as unconfirmed and overwrite it
- * with 0 or 1, both of which only make other members wait longer.
+ * The column {@code seen} holds two facts. It is positive once a voter has confirmed the
+ * record. Its absolute value is the record's timeout in milliseconds, except that 0 and 1
+ * mean that the {@code outage} property applies instead.
+ * <p>
+ * Earlier versions of ProcessHub read every value except 1 as unconfirmed, and overwrite
+ * the column with 0 or 1. Both are safe, because they only make other members wait
+ * longer.
  */
 public final class JdbcArbiter implements Arbiter {
 
@@ -124,8 +128,9 @@ public final class JdbcArbiter implements Arbiter {
 
     /**
      * Execute a request on the cached connection, or on a new one. The connection is
-     * cached again if the request succeeds in time. Otherwise it is closed, however late,
-     * so that abandoned connections do not exhaust a database that has just recovered.
+     * cached again if the request succeeds in time. Otherwise it is closed, even if the
+     * request ends long after its timeout. Abandoned connections could exhaust a database
+     * that has just recovered.
      */
     private @Nullable ArbiterRecord decide(Effect.CallArbiter question, AtomicReference<@Nullable Connection> used)
             throws SQLException {
@@ -183,8 +188,9 @@ public final class JdbcArbiter implements Arbiter {
     }
 
     /**
-     * Confirm the record. The timestamp changes even if the database's clock has stepped
-     * back to the stored value.
+     * Confirm the record by updating its timestamp. If the database's clock shows the
+     * stored time, for example after being set back, 1 ms is added so that the timestamp
+     * still changes.
      */
     private void confirm(Connection connection, Effect.CallArbiter question, String now) throws SQLException {
         try (PreparedStatement statement = connection
@@ -263,8 +269,8 @@ public final class JdbcArbiter implements Arbiter {
     }
 
     /**
-     * Format the voters one per line, each preceded by the number of the record that
-     * added it.
+     * Format the voters one per line. Each line starts with the sequence number of the
+     * {@link ArbiterRecord} that added the voter.
      */
     private static String text(VoterSet voterSet) {
         StringBuilder text = new StringBuilder();

@@ -90,7 +90,10 @@ public final class JdbcEntityStore implements EntityStore {
         });
     }
 
-    /** Otherwise a member that freezes or is cut off would keep its rows locked. */
+    /**
+     * Make PostgreSQL end this transaction if it stays idle for too long. Otherwise a
+     * paused or disconnected member would keep its rows locked.
+     */
     private void limitIdleTime() {
         Dialect known = this.dialect;
         if (known == null) {

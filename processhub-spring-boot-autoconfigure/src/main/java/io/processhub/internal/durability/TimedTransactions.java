@@ -125,8 +125,9 @@ public final class TimedTransactions {
     }
 
     /**
-     * When two transactions insert the same key, H2's {@code merge} fails in the second
-     * one. A new attempt finds the row and compares the epochs.
+     * Run the transaction, and retry it after a duplicate key error. When two
+     * transactions insert the same key, H2's {@code merge} fails in the second one. The
+     * retry finds the inserted row and compares the epochs.
      */
     private <T> T performWithRetry(Supplier<T> work, AtomicReference<Stage> stage) {
         for (int attempt = 1;; attempt++) {
@@ -160,7 +161,10 @@ public final class TimedTransactions {
         return done;
     }
 
-    /** Roll back. If the connection is broken, the database rolls back on its own. */
+    /**
+     * Roll back the transaction. A failure is only logged, because the database rolls
+     * back by itself if the connection is broken.
+     */
     private void rollBack(TransactionStatus transaction) {
         try {
             this.transactions.rollback(transaction);

@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 
 /**
  * A discovery strategy that reads member addresses from a {@link MemberDirectory}.
- * Hazelcast uses it at startup, and later to find the other side of a partition.
+ * Hazelcast uses it at startup, and then periodically to find the other side of a network
+ * partition.
  */
 public final class DirectoryDiscoveryStrategy extends AbstractDiscoveryStrategy {
 

@@ -11,9 +11,9 @@ public final class HazelcastBackups {
     }
 
     /**
-     * Return whether every member owns partitions and every partition has its backups.
-     * Hazelcast's own check also passes between a member's arrival and the start of
-     * repartitioning.
+     * Return whether every member owns Hazelcast partitions and every partition has its
+     * backups. {@code isClusterSafe()} alone is not enough, because it also returns
+     * {@code true} after a member has joined but before repartitioning has started.
      */
     public static boolean areComplete(HazelcastInstance member) {
         PartitionService partitions = member.getPartitionService();

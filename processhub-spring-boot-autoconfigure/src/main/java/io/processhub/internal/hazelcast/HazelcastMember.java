@@ -82,8 +82,8 @@ public final class HazelcastMember {
     }
 
     /**
-     * Return whether the address does not belong to this machine, which causes the same
-     * exception type as a port that is in use.
+     * Return whether binding failed because the address does not belong to this machine.
+     * Only the message distinguishes this case from a port that is in use.
      */
     private static boolean isForeignAddress(BindException ex) {
         return String.valueOf(ex.getMessage()).contains("assign");

@@ -18,11 +18,12 @@ import io.processhub.internal.hazelcast.bridge.HazelcastInternals.HostAndPort;
 /**
  * The configured member addresses, with host names replaced by their current IP
  * addresses. Hazelcast reads the list when it joins and whenever it searches for the
- * other side of a partition, so late and changed DNS records take effect.
+ * other side of a network partition. DNS records that are added or changed after startup
+ * therefore take effect.
  * <p>
- * Hazelcast must not see the names. It drops each name that resolves to an address other
- * than the bind address, and it adopts a name that resolves to the bind address as this
- * member's identity, even if that name stands for several members.
+ * Hazelcast must not see the host names, for two reasons. It drops each name that does
+ * not resolve to the bind address. If a name does resolve to the bind address, Hazelcast
+ * adopts it as this member's identity, even if the name stands for several members.
  */
 public final class ListedMembers extends TcpIpConfig {
 
@@ -60,7 +61,8 @@ public final class ListedMembers extends TcpIpConfig {
         }
         try {
             List<InetAddress> all = List.of(InetAddress.getAllByName(parts.host()));
-            // A member with two families of addresses listens on only one of them.
+            // If a host has both IPv4 and IPv6 addresses, its member listens on only one
+            // kind. Prefer the kind that this member uses.
             List<InetAddress> sameFamily = all.stream()
                 .filter((address) -> (address instanceof Inet6Address) == this.ipv6)
                 .toList();
@@ -73,7 +75,10 @@ public final class ListedMembers extends TcpIpConfig {
         }
     }
 
-    /** Describe the entries that do not stand for this member, without a new lookup. */
+    /**
+     * Describe the configured addresses other than this member's own, using the results
+     * of the most recent DNS lookup.
+     */
     List<String> describePeers(Address self) {
         List<String> peers = new ArrayList<>();
         this.resolved.forEach((entry, addresses) -> {

@@ -19,7 +19,10 @@ import io.processhub.hazelcast.HazelcastSettings;
  */
 public final class LocalMembers extends TcpIpConfig {
 
-    /** The kernel accepts a connection even if the process is paused. */
+    /**
+     * The connect timeout. It can be short, because the kernel accepts a connection even
+     * if the listening process is paused.
+     */
     private static final int TIMEOUT_MILLIS = 500;
 
     private final String address;

@@ -14,16 +14,20 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
  */
 public final class MapProtection {
 
-    /** Allows for scheduling delays on a machine that is busy starting applications. */
+    /**
+     * Extra waiting time, for scheduling delays on a machine that is busy starting
+     * applications.
+     */
     private static final Duration MARGIN = Duration.ofSeconds(1);
 
     private MapProtection() {
     }
 
     /**
-     * Wait until Hazelcast has first evaluated the protection. Until then it rejects all
-     * writes, regardless of the cluster size. Waits slightly longer than one heartbeat at
-     * most, and not at all if the cluster is too small or the map is not protected.
+     * Wait until Hazelcast has evaluated the split-brain protection for the first time.
+     * Until then it rejects all writes, regardless of the cluster size. The wait is
+     * limited to one heartbeat interval plus a margin. It is skipped if the cluster is
+     * too small or the map is not protected.
      */
     public static void awaitFirstEvaluation(HazelcastInstance hazelcast, String hubId, MapQuorum quorum)
             throws InterruptedException {

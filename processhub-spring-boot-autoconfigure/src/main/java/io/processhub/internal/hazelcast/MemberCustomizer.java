@@ -69,9 +69,11 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
     }
 
     /**
-     * Return the members that have connected to this one. This member may not know their
-     * addresses (a later port, a name that it cannot resolve, a shorter list), and
-     * Hazelcast decides which of two clusters has to start the merge.
+     * Return the addresses of the members that have connected to this one, so that the
+     * search includes them. Hazelcast decides which of two clusters starts a merge, so
+     * each must be able to find the other. The member list alone may not be enough: it
+     * may lack the other member's port or address, or contain a name that cannot be
+     * resolved here.
      */
     private static Collection<Address> callers(MemberNode node) {
         return node.isJoined() ? node.connectedAddresses() : List.of();
@@ -83,9 +85,9 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
     }
 
     /**
-     * Return how long to wait for an unresponsive port. A local port may belong to any
-     * program, which must not delay startup. A configured address almost certainly
-     * belongs to a member.
+     * Return how long to keep probing a port that does not respond. A scanned local port
+     * is not waited for, because it may belong to any program. A starting member does
+     * wait for a configured address, because that almost certainly belongs to a member.
      */
     private static Duration probeTimeout(MemberNode node) {
         return (scansLocalPorts(node) || node.isJoined()) ? Duration.ZERO : PAUSED_PEER_TIMEOUT;

@@ -28,9 +28,10 @@ public final class MemberLogFilter implements LogListener {
     private static final String QUIET = "processhub.hazelcast.quiet";
 
     /**
-     * Loggers whose warnings are suppressed. They warn when a member leaves, even
-     * gracefully (the hub logs that itself), when a member is configured to run alone,
-     * and for each response or internal task that is late after a partition or a pause.
+     * Loggers whose warnings are suppressed, because they warn about expected events.
+     * These events are a member that leaves (which the hub logs itself), a member that is
+     * configured to run alone, and responses or internal tasks that a network partition
+     * or a pause has delayed.
      */
     private static final List<String> ERRORS_ONLY = Stream
         .of("internal.partition.", "internal.server.tcp.", "instance.impl.Node", "internal.cluster.ClusterService",
@@ -51,7 +52,8 @@ public final class MemberLogFilter implements LogListener {
         .toList();
 
     /**
-     * A response that arrived after its call had timed out, and steps of a merge that are
+     * The beginnings of harmless messages, which are suppressed. They report a response
+     * that arrived after its call had timed out, or a step of a cluster merge that is
      * retried a second later.
      */
     private static final List<String> HARMLESS = List.of("Future.complete(Object) on completed future",
@@ -61,12 +63,15 @@ public final class MemberLogFilter implements LogListener {
     private static final String EXPIRED_HEARTBEAT = "Ignoring heartbeat from ";
 
     /**
-     * Occurs in responses from a member that has just left. The other members are not
-     * affected.
+     * Text that identifies an error response from a member that has just left. Such
+     * messages are suppressed, because the remaining members are not affected.
      */
     private static final String HAS_LEFT = "Master: null";
 
-    /** Logged when two different applications run on one machine, which is harmless. */
+    /**
+     * Text that Hazelcast logs when it contacts a member of another cluster. This is
+     * harmless if two different applications run on one machine.
+     */
     private static final List<String> OTHER_CLUSTERS = List.of("members part of different cluster",
             "the target cluster has a different cluster-name");
 
@@ -102,8 +107,8 @@ public final class MemberLogFilter implements LogListener {
     /** Turn off Hazelcast's own log output. Call this before the member starts. */
     static void prepare(Config config) {
         if (isQuiet(config)) {
-            // The first factory that is created becomes the default for all instances in
-            // the JVM.
+            // Create the SLF4J factory first, because the first factory becomes the
+            // default for all Hazelcast instances in the JVM.
             Logger.newLoggerFactory("slf4j");
             config.setProperty(TYPE, "none");
         }
@@ -122,7 +127,7 @@ public final class MemberLogFilter implements LogListener {
         if (String.valueOf(line.getMessage()).startsWith(EXPIRED_HEARTBEAT)) {
             if (this.expiredHeartbeats.isPersistent(System.nanoTime())) {
                 EscapingLogger.of(line.getLoggerName())
-                    .warn("{}. The clock of a member has stepped or stood still, or heartbeats are delayed. If this"
+                    .warn("{}. The clock of a member has jumped or stopped, or heartbeats are delayed. If this"
                             + " continues for processhub.cluster.heartbeat-timeout, the cluster splits.",
                             line.getMessage());
             }
@@ -163,8 +168,8 @@ public final class MemberLogFilter implements LogListener {
     }
 
     /**
-     * Distinguishes the burst of expired heartbeats that a member reads after a pause,
-     * which is harmless, from heartbeats that keep arriving expired.
+     * Detects a lasting problem with heartbeats that Hazelcast ignores as too old. A
+     * short burst of them is harmless: a member reads such a burst after each pause.
      */
     static final class ExpiredHeartbeats {
 
@@ -180,7 +185,10 @@ public final class MemberLogFilter implements LogListener {
             this.interval = interval.toNanos();
         }
 
-        /** Record one; return true once for each series that outlasts an interval. */
+        /**
+         * Record an expired heartbeat and return whether to warn. Returns {@code true}
+         * once for each series that lasts longer than 1.5 heartbeat intervals.
+         */
         synchronized boolean isPersistent(long nanos) {
             if (this.first == null || nanos - this.last > 2 * this.interval) {
                 this.first = nanos;

@@ -33,8 +33,8 @@ final class MemberPortProbe extends MembershipAdapter {
     private static final int CONNECT_MILLIS = 2_000;
 
     /**
-     * On a busy machine, a starting member may listen for several seconds before it
-     * responds.
+     * How long to wait for a response. On a busy machine, a starting member may listen
+     * for several seconds before it responds.
      */
     private static final int RESPONSE_MILLIS = 5_000;
 
@@ -63,17 +63,20 @@ final class MemberPortProbe extends MembershipAdapter {
         this.responseMillis = responseMillis;
     }
 
-    /** Suppress the warning for a member whose removal has already been logged. */
+    /**
+     * Mark the address of a removed member as unresponsive, so that no warning is logged
+     * for it. The removal has already been logged.
+     */
     @Override
     public void memberRemoved(MembershipEvent event) {
         this.unresponsive.add(event.getMember().getAddress());
     }
 
     /**
-     * Probe the addresses concurrently. Return those at which a member responds, and
-     * those at which nothing listens, because a member may still start there.
-     * @param timeout how long to keep probing if no member responds but some port is
-     * silent, because that port may belong to the only other member, which is paused
+     * Probe the addresses concurrently. Return those at which a member responds. Also
+     * return those at which nothing listens, because a member may still start there.
+     * @param timeout how long to keep probing if no member responds but some port accepts
+     * connections; that port may belong to the only other member, which may be paused
      */
     Collection<Address> candidates(Collection<Address> addresses, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
@@ -96,8 +99,9 @@ final class MemberPortProbe extends MembershipAdapter {
     }
 
     /**
-     * Probe a silent port again first, because a starting member on a busy machine may
-     * need twice the timeout.
+     * Warn that no member responds at the address. A port that accepted the connection
+     * but did not respond is probed once more first, because a starting member on a busy
+     * machine may need twice the timeout.
      */
     private void warnOf(Address address, ProbeResult who) {
         if (who == ProbeResult.STRANGER || probe(address, CONNECT_MILLIS, this.responseMillis) != ProbeResult.MEMBER) {

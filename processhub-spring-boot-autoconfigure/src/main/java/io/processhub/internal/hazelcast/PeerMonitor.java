@@ -11,9 +11,10 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
- * Reports a member that was given peers and is alone. Such a member looks healthy, and
- * under {@code divergence} it runs every child a second time. Supplies the peers that the
- * latest search looked for.
+ * Logs a warning if this member has the addresses of other members (its peers) but
+ * reaches none of them. Such a member looks healthy, but under the {@code divergence}
+ * strategy it runs a second copy of every child. As a {@link Supplier}, this class
+ * returns the peers that the most recent search tried.
  */
 final class PeerMonitor extends MembershipAdapter implements Supplier<List<String>> {
 
@@ -23,7 +24,10 @@ final class PeerMonitor extends MembershipAdapter implements Supplier<List<Strin
 
     private boolean warned;
 
-    /** Members that leave later are logged by the hub. */
+    /**
+     * Whether this member has ever been connected to a peer. From then on this class does
+     * not warn, because the hub itself logs the members that leave.
+     */
     private boolean reached;
 
     @Override

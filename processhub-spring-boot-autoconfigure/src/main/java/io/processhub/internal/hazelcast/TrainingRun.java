@@ -6,9 +6,10 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import io.processhub.internal.runtime.EscapingLogger;
 
 /**
- * A JVM that halts as soon as its application context is refreshed, typically to create a
- * CDS archive or an AOT cache. Its Hazelcast member still starts, so that its classes are
- * recorded, but it must not join a live cluster and then vanish with a part of the data.
+ * Supports training runs, in which the JVM halts as soon as the application context is
+ * refreshed, typically to create a CDS archive or an AOT cache. The Hazelcast member
+ * still starts, so that its classes are recorded. It must not join a live cluster,
+ * because it would receive part of the data and then halt.
  */
 public final class TrainingRun {
 

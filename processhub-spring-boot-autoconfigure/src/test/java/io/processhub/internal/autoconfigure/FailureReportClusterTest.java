@@ -62,8 +62,8 @@ class FailureReportClusterTest {
                     quorum-size      | 4:35 | 'processhub.partition-tolerance.dynamic-quorum.quorum-size' | '101' | 101 (expected: 1 to 100 percent)
                     no-factor        | 4:27 | 'processhub.redundancy.replication.factor' | 'all'                | all (expected: a number from 1 to 100, or cluster-size)
                     no-model         | 4:26 | 'processhub.redundancy.replication.model'  | 'active-pasive'      | (expected: active-active, active-passive); did you mean 'active-passive'?
-                    no-unit          | 2:21 | 'processhub.shutdown-timeout'              | '60'                 | 60 without a unit is 60 ms (expected: a unit, such as 60s)
-                    yaml-id          | 3:12 | 'processhub.children[0].id'                | 'false'              | YAML parses NO as false (expected: quotes around it, "NO")
+                    no-unit          | 2:21 | 'processhub.shutdown-timeout'              | '60'                 | 60 without a unit is 60 ms. Add a unit, such as 60s.
+                    yaml-id          | 3:12 | 'processhub.children[0].id'                | 'false'              | YAML parses NO as false. Put the value in quotes: "NO"
                     wrong-place      | 2:13 | 'processhub.strategy'                      | 'majority-quorum'    | (expected: processhub.partition-tolerance.strategy)
                     no-shutdown      | 3:39 | 'processhub.children[0].shutdown'          | '0s'                 | PT0S (expected: more than 0, at most 365 days)
                     """)

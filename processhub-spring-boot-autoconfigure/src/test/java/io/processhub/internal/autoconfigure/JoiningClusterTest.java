@@ -125,7 +125,7 @@ class JoiningClusterTest {
         assertThatExceptionOfType(InvalidConfigurationPropertyValueException.class)
             .isThrownBy(() -> config("join.mode=kubernetes"))
             .satisfies((refusal) -> assertThat(refusal.getName()).isEqualTo("processhub.cluster.bind-address"))
-            .withMessageContaining("expected: an address that other pods can reach");
+            .withMessageContaining("Other pods cannot reach the loopback address");
     }
 
     @Test

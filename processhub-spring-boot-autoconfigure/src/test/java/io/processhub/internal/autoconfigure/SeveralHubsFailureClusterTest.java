@@ -57,8 +57,8 @@ class SeveralHubsFailureClusterTest {
                     processhub.hubs.prices.children[0].tpye | x | There is no setting 'tpye' here | did you mean 'type'?
                     processhub.hubs.prices.cluster.port | 5 | All hubs of an application share one Hazelcast member | processhub.cluster.port
                     processhub.hubs.Prices2.lease-duration | 1s | Prices2 (expected: a hub name of lower-case letters, digits and dashes | processhub.hubs.Prices2
-                    processhub.hubs.other | on | on (expected: settings of the hub, such as distribution.strategy) | processhub.hubs.other
-                    processhub.hubs.other.hub-id | games | games (expected: an ID that differs from that of hub 'games') | processhub.hubs.other.hub-id
+                    processhub.hubs.other | on | A hub cannot be set to the value 'on'. Set properties under it instead | processhub.hubs.other
+                    processhub.hubs.other.hub-id | games | Hub 'games' already has the ID 'games' | processhub.hubs.other.hub-id
                     processhub.primary | gamse | There is no hub 'gamse' here (expected: games, prices) | did you mean 'games'?
                     processhub.hubs.prices.restart.mode | always | there is no such value (expected: permanent, transient, temporary) | processhub.hubs.prices.restart.mode
                     processhub.hubs.games.restart.within | -1s | PT-1S (expected: more than 0 | 'processhub.hubs.games.restart.within'

@@ -108,8 +108,8 @@ final class ArgsBinder {
             return PropertyValidation.invalid(property.getName().toString(), property.getValue(),
                     (type == Void.class) ? "The child type takes no arguments."
                             : type.isInterface()
-                                    ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind"
-                                            + " (expected: a record, or starting the child programmatically)"
+                                    ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind."
+                                    + " Use a record for the arguments, or start the child from code."
                                     : type.getSimpleName() + " has no such property.",
                     null);
         }

@@ -11,8 +11,9 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The settings that must be identical on all members, in the form in which members
- * exchange them: the strategies, and the options of the selected strategies only.
+ * The settings that must be identical on all members, as the map of properties that
+ * members exchange. The map contains the names and the options of the selected
+ * strategies. It omits the options of strategies that are not selected.
  */
 public final class ComparedSettings {
 

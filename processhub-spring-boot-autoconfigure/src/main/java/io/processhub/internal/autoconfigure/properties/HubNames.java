@@ -39,13 +39,16 @@ public final class HubNames {
         return List.copyOf(names.values());
     }
 
-    /** Prefer the longer spelling, because environment variables omit dashes. */
+    /**
+     * Return the longer of two spellings of a hub name, because environment variables
+     * omit the dashes.
+     */
     private static String better(String one, String other) {
         return (other.length() > one.length()) ? other : one;
     }
 
     /**
-     * Reject a name that is not valid both as a bean name and in every property source.
+     * Check that a hub name is valid as a bean name and in every kind of property source.
      * @throws RuntimeException an exception that Spring Boot reports with the name
      */
     static void require(String name) {

@@ -33,7 +33,10 @@ import org.springframework.core.env.Environment;
  */
 public final class HubPropertyNameValidator {
 
-    /** Elements of the variables that Kubernetes sets for a service named processhub. */
+    /**
+     * Name elements to ignore. For a service named processhub, Kubernetes sets variables
+     * such as {@code PROCESSHUB_SERVICE_HOST} and {@code PROCESSHUB_PORT}.
+     */
     private static final Set<String> KUBERNETES_SERVICE_ELEMENTS = Set.of("service", "port");
 
     private static final Logger log = EscapingLogger.of(HubPropertyNameValidator.class);
@@ -46,7 +49,10 @@ public final class HubPropertyNameValidator {
     /** Name of the property whose value must not appear in reports. */
     static final String SECRET = "secret";
 
-    /** Name of the property that is bound later, to the child type's arguments. */
+    /**
+     * Name of the property that holds a child's arguments. {@link ArgsBinder} checks the
+     * names below it.
+     */
     static final String ARGS = "args";
 
     private final ConfigurationPropertyName own;
@@ -86,8 +92,8 @@ public final class HubPropertyNameValidator {
             if (!value.isBlank()) {
                 String hub = value.split(",")[0].strip();
                 throw PropertyValidation.invalid(list, value,
-                        value + " (expected: settings under the name of each hub, such as " + HubNames.HUBS + "." + hub
-                                + ".hub-id: " + hub + ")",
+                        "A list of names does not define any hub. Set a property under the name of each hub, such as "
+                        + HubNames.HUBS + "." + hub + ".hub-id: " + hub,
                         null);
             }
         }
@@ -136,10 +142,14 @@ public final class HubPropertyNameValidator {
         }
     }
 
-    /** Validate the value of the hub's own key. An empty hub has the empty string. */
+    /**
+     * Return the error for a value that is set directly on {@code
+     * processhub.hubs.<name>}, or {@code null} if there is none. An empty value is
+     * allowed, because it declares a hub without settings.
+     */
     private static @Nullable String hubValueError(@Nullable Object value) {
         return (value == null || value.toString().isEmpty()) ? null
-                : value + " (expected: settings of the hub, such as distribution.strategy)";
+                : "A hub cannot be set to the value '" + value + "'. Set properties under it instead, such as distribution.strategy.";
     }
 
     private @Nullable String reason(ConfigurationPropertyName name, @Nullable Object value) {
@@ -156,8 +166,8 @@ public final class HubPropertyNameValidator {
                 return null;
             }
             if (raw == ClusterProperties.class && !this.flat && !PER_HUB_CLUSTER_PROPERTIES.contains(element)) {
-                return "All hubs of an application share one Hazelcast member (expected: processhub.cluster."
-                        + name.getElement(i, Form.ORIGINAL) + ")";
+                return "All hubs of an application share one Hazelcast member, so this property cannot be set for one hub."
+                + " Set processhub.cluster." + name.getElement(i, Form.ORIGINAL) + " instead.";
             }
             ResolvableType next = name.isNumericIndex(i) ? type.asCollection().getGeneric() : component(raw, element);
             if (next == null) {
@@ -215,10 +225,10 @@ public final class HubPropertyNameValidator {
 
     private static String unknown(Class<?> type, String element, List<String> places) {
         if (type == List.class) {
-            return "There is no setting '" + element + "' here (expected: a list, with a dash before each item)";
+            return "There is no setting '" + element + "' here. The parent property is a list, with a dash before each item.";
         }
         if (!type.isRecord()) {
-            return "There is no such hub setting (expected: a value for the parent property)";
+            return "There is no such hub setting. The parent property takes a single value and has no nested properties.";
         }
         return unknown(element, names(type), places);
     }

@@ -87,8 +87,9 @@ public final class HubScopedProperties {
     }
 
     /**
-     * Return the real name of a property, which is either one of the hub's own or a
-     * shared one. If the property is not set, use the location of its closest siblings.
+     * Convert a top-level property name to the name under which the user set the
+     * property: either under this hub's prefix or at the top level. If the property is
+     * not set, use the prefix under which the most closely related properties are set.
      */
     public String realName(String seen) {
         ConfigurationPropertyName flat = ConfigurationPropertyName.adapt(seen, '.');

@@ -17,7 +17,7 @@ import org.springframework.core.ResolvableType;
 /** Finds the correct name of a property that was set under the wrong prefix. */
 final class KnownPropertyNames {
 
-    /** Prefix whose keys are defined by Hazelcast. */
+    /** The prefix of the Kubernetes properties, whose names Hazelcast defines. */
     static final ConfigurationPropertyName KUBERNETES = ConfigurationPropertyName
         .of("processhub.cluster.join.kubernetes");
 

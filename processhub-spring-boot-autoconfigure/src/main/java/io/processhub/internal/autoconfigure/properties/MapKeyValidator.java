@@ -30,7 +30,10 @@ final class MapKeyValidator {
                     .map((component) -> component.getName().toLowerCase(Locale.ROOT)))
         .collect(Collectors.toUnmodifiableSet());
 
-    /** Matches a name element outside brackets that contains a removed character. */
+    /**
+     * Matches a name element from which Spring Boot would remove a character, because the
+     * element is not in brackets.
+     */
     private static final Pattern LOSSY = Pattern.compile("(?:^|[.\\]])([^.\\[\\]]*[^\\p{Alnum}._\\[\\]-][^.\\[\\]]*)");
 
     private static final Pattern IN_BRACKETS = Pattern.compile("\\[[^\\]]*]");
@@ -71,12 +74,12 @@ final class MapKeyValidator {
         Matcher lossy = LOSSY.matcher(IN_BRACKETS.matcher(typed).replaceAll("[]"));
         if (lossy.find()) {
             throw invalidKey(typed, "Spring Boot removes characters from '" + lossy.group(1)
-                    + "' (expected: brackets around the name, \"[" + lossy.group(1) + "]\")");
+                    + "'. Put the name in brackets: \"[" + lossy.group(1) + "]\"");
         }
         Matcher truth = BOOLEAN_KEY.matcher(typed);
         if (truth.matches()) {
             throw invalidKey(typed,
-                    "YAML parses the name as " + truth.group(1) + " (expected: quotes around it, as in \"NO\")");
+                    "YAML parses the name as " + truth.group(1) + ". Put the name in quotes, for example \"NO\".");
         }
         try {
             StringValueValidator.requireEncoding(typed);
@@ -96,7 +99,7 @@ final class MapKeyValidator {
         String other = known.putIfAbsent(name, spelling);
         if (other != null && !other.equals(spelling)) {
             throw invalidKey(typed, "'" + other + "' and '" + spelling
-                    + "' are the same name to Spring Boot (expected: names that differ in more than case and dashes)");
+                    + "' are the same name to Spring Boot, which ignores case and dashes. Rename one of them, or use the same spelling for both.");
         }
     }
 

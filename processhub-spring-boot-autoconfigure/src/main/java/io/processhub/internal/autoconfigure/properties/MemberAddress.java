@@ -13,7 +13,8 @@ public final class MemberAddress {
     private static final int LAST_PORT = 65_535;
 
     /**
-     * Hazelcast supports address ranges such as {@code 10.1.*.*} and {@code 10.1.1.1-7}.
+     * Matches Hazelcast's address ranges, such as {@code 10.1.*.*} and {@code
+     * 10.1.1.1-7}.
      */
     private static final Pattern RANGE = Pattern.compile("[0-9.]*[*-][0-9.*-]*");
 

@@ -125,8 +125,9 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     }
 
     /**
-     * Return the number of nodes that the maps require until the hub sets the actual
-     * quorum, or 0 if the strategy never requires a quorum.
+     * Return how many members must be connected for Hazelcast to accept writes to the
+     * hub's maps, or 0 if the strategy never requires a quorum. This initial value
+     * applies until the hub sets the actual quorum.
      */
     public int initialMapQuorum() {
         return switch (this.strategy) {

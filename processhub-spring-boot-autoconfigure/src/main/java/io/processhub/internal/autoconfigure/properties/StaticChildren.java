@@ -51,8 +51,9 @@ public final class StaticChildren {
     }
 
     /**
-     * Return a short hash of the configured children. The parts of the arguments' JSON
-     * are sorted, because the iteration order of a set differs between JVMs.
+     * Return a short hash of the configured children, which is the same in every JVM. The
+     * JSON of the arguments is split and sorted first, because the iteration order of a
+     * set differs between JVMs.
      */
     public String fingerprint() {
         return Long.toHexString(TextHash.of(this.specs.stream()

@@ -36,8 +36,8 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
 
     private static final String HIDDEN = "******";
 
-    private static final String INVALID_SECRET_MESSAGE = "quotes or wrongly decoded characters would become part of the value"
-            + " (expected: only the secret)";
+    private static final String INVALID_SECRET_MESSAGE = "The secret would be misread because of its quotes, its encoding or its YAML type."
+    + " Use only ASCII characters, and put the secret in quotes only in a YAML file.";
 
     private final boolean bindsChildArgs;
 
@@ -81,9 +81,10 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     }
 
     /**
-     * Return whether the property belongs to the name being bound, since the context
-     * retains the last property that was read. Only the last elements are compared,
-     * because a named hub binds its properties under a different prefix.
+     * Return whether the property belongs to the name being bound. It may not, because
+     * the {@link BindContext} retains the last property that was read. Only the last name
+     * elements are compared, because a named hub binds its properties under a different
+     * prefix.
      */
     private static boolean isOf(ConfigurationProperty property, ConfigurationPropertyName name) {
         return property.getName().getLastElement(Form.UNIFORM).equals(name.getLastElement(Form.UNIFORM));
@@ -146,7 +147,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     }
 
     private static String legible(ConfigurationProperty property, ConfigurationPropertyName name, String text) {
-        // A secret may contain text that looks like a comment.
+        // Do not check a secret for comments, because it may contain a # sign.
         if (!YamlScalar.isSourceOf(property) && !isSecret(property)) {
             StringValueValidator.requireNoComment(text, FREE.stream().anyMatch((part) -> part.isAncestorOf(name)));
         }

@@ -29,8 +29,8 @@ final class StringValueValidator {
     private static final Pattern COMMENT = Pattern.compile("\\s#.*", Pattern.DOTALL);
 
     /**
-     * Free text such as {@code Slack #feeds} may contain a hash sign, so it counts as a
-     * comment only with whitespace on both sides.
+     * Matches a trailing comment in free text. The # sign must have whitespace on both
+     * sides, so that text such as {@code Slack #feeds} is accepted.
      */
     private static final Pattern COMMENT_OF_TEXT = Pattern.compile("\\s#\\s.*", Pattern.DOTALL);
 
@@ -45,8 +45,8 @@ final class StringValueValidator {
     static String of(String text) {
         String plain = AROUND.matcher(text).replaceAll("");
         if (QUOTED.matcher(plain).matches()) {
-            throw new IllegalArgumentException("the quotes would become part of the value (expected: "
-                    + plain.substring(1, plain.length() - 1) + " without quotes)");
+            throw new IllegalArgumentException("The quotes would become part of the value. Write "
+            + plain.substring(1, plain.length() - 1) + " without quotes.");
         }
         requireEncoding(plain);
         return plain;
@@ -60,8 +60,8 @@ final class StringValueValidator {
     static void requireNoComment(String text, boolean free) {
         Matcher comment = (free ? COMMENT_OF_TEXT : COMMENT).matcher(text);
         if (comment.find()) {
-            throw new IllegalArgumentException("the comment would become part of the value (expected: "
-                    + text.substring(0, comment.start()).strip() + ", with the comment on a separate line)");
+            throw new IllegalArgumentException("The trailing # comment would become part of the value. Write only "
+            + text.substring(0, comment.start()).strip() + ", and move the comment to a separate line.");
         }
     }
 
@@ -72,11 +72,11 @@ final class StringValueValidator {
     static void requireEncoding(String text) {
         String meant = decodeAsUtf8(text);
         if (meant != null) {
-            throw new IllegalArgumentException("'" + meant + "' was read in the wrong encoding (expected: "
-                    + escaped(meant) + " in a .properties file, or a YAML file in UTF-8)");
+            throw new IllegalArgumentException("'" + meant + "' was read in the wrong encoding. Write "
+            + escaped(meant) + " in a .properties file, or use a YAML file in UTF-8.");
         }
         if (text.contains("\uFFFD")) {
-            throw new IllegalArgumentException("some characters could not be decoded (expected: a file in UTF-8)");
+            throw new IllegalArgumentException("Some characters could not be decoded. Save the file in UTF-8.");
         }
     }
 
@@ -94,7 +94,7 @@ final class StringValueValidator {
                 return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
             }
             catch (CharacterCodingException ex) {
-                // Not UTF-8 that was misread as this charset.
+                // This charset does not explain the text. Try the next one.
             }
         }
         return null;

@@ -21,12 +21,18 @@ final class UnitlessNumberValidator {
 
     private static final Pattern NUMBER = Pattern.compile("\\+?\\d{1,18}");
 
-    /** Round numbers of minutes and hours, expressed in seconds. */
+    /**
+     * Numbers that probably mean seconds, because they would be a round number of minutes
+     * or hours.
+     */
     private static final Set<Long> ROUND_SECONDS = Set.of(600L, 900L, 1200L, 1800L, 3600L, 7200L, 14_400L, 86_400L);
 
     private static final long MIN_BYTES = 1000;
 
-    /** Smallest plausible number of milliseconds for a default of two seconds or more. */
+    /**
+     * The smallest number that is accepted as milliseconds if the property's default is
+     * two seconds or more.
+     */
     private static final long MIN_MILLIS_FOR_LONG_DEFAULT = 500;
 
     private static final long MIN_MILLIS_WITHOUT_DEFAULT = 100;
@@ -45,7 +51,7 @@ final class UnitlessNumberValidator {
         }
         if (!canBeMillis(Long.parseLong(typed), defaultDuration(target))) {
             throw new IllegalArgumentException(
-                    typed + " without a unit is " + typed + " ms (expected: a unit, such as " + typed + "s)");
+                    typed + " without a unit is " + typed + " ms. Add a unit, such as " + typed + "s.");
         }
         return true;
     }
@@ -73,12 +79,15 @@ final class UnitlessNumberValidator {
         }
         if (Long.parseLong(typed) < MIN_BYTES) {
             throw new IllegalArgumentException(
-                    typed + " without a unit is " + typed + " bytes (expected: a unit, such as " + typed + "MB)");
+                    typed + " without a unit is " + typed + " bytes. Add a unit, such as " + typed + "MB.");
         }
         return true;
     }
 
-    /** Zero is excluded because it means the same in every unit. */
+    /**
+     * Return whether the text is a number without a unit. Zero is excluded, because it
+     * means the same in every unit.
+     */
     private static boolean isNumber(String typed) {
         return NUMBER.matcher(typed).matches() && Long.parseLong(typed) != 0;
     }

@@ -17,7 +17,7 @@ import org.springframework.core.io.Resource;
 /**
  * Detects scalars that YAML implicitly converts to a number or boolean: {@code NO}
  * becomes false, {@code 007} becomes 7, {@code 12:30} becomes 750, and {@code 1.10}
- * becomes 1.1. The original text is read from the file again.
+ * becomes 1.1. To find out what the user wrote, this class reads the file again.
  */
 final class YamlScalar {
 
@@ -40,7 +40,7 @@ final class YamlScalar {
         String typed = (value instanceof Number || value instanceof Boolean) ? typed(property.getOrigin()) : null;
         if (typed != null && !typed.equalsIgnoreCase(value.toString())) {
             throw new IllegalArgumentException(
-                    "YAML parses " + typed + " as " + value + " (expected: quotes around it, \"" + typed + "\")");
+                    "YAML parses " + typed + " as " + value + ". Put the value in quotes: \"" + typed + "\"");
         }
     }
 
@@ -53,7 +53,7 @@ final class YamlScalar {
         String typed = (property.getValue() instanceof Number) ? typed(property.getOrigin()) : null;
         if (typed != null && ODD_NUMBER.matcher(typed).matches()) {
             throw new IllegalArgumentException("YAML parses " + typed + " as " + property.getValue()
-                    + " (expected: a number without leading zeros or colons)");
+                    + ". Write the number without leading zeros or colons.");
         }
     }
 

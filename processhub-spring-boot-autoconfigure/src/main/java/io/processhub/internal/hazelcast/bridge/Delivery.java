@@ -19,8 +19,8 @@ import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**
- * Delivers messages in order to a hub on another node. The response indicates whether
- * that node runs the hub.
+ * A Hazelcast operation that delivers a batch of messages, in order, to a hub on another
+ * Hazelcast member. The response indicates whether that member runs the hub.
  */
 public final class Delivery extends Operation implements IdentifiedDataSerializable {
 
@@ -79,8 +79,8 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
     }
 
     /**
-     * Do not retry if the target has left, because the next member at its address is a
-     * different node.
+     * Do not retry if the target member has left. A retry could reach a different member
+     * that has started at the same address.
      */
     @Override
     public ExceptionAction onInvocationException(Throwable failure) {

@@ -9,7 +9,10 @@ import com.hazelcast.internal.util.ThreadUtil;
 /** Static functions that Hazelcast offers only in non-public classes. */
 public final class HazelcastInternals {
 
-    /** The class whose initializer warns about missing JVM flags, and its logger. */
+    /**
+     * The name of the class whose static initializer warns about missing JVM flags. It is
+     * also the name of the logger for that warning.
+     */
     public static final String INSTANCE_FACTORY = "com.hazelcast.instance.impl.HazelcastInstanceFactory";
 
     private HazelcastInternals() {

@@ -17,9 +17,10 @@ import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import com.hazelcast.spi.impl.NodeEngine;
 
 /**
- * Runs entry processors without blocking. Every stage that follows a Hazelcast future
- * names its executor, because on one or two processors the default executor starts a
- * platform thread each time. That would double the time that migrations take.
+ * Runs Hazelcast entry processors without blocking. Every callback on a Hazelcast future
+ * is given an explicit executor. On a machine with one or two CPUs, the default executor
+ * would start a platform thread for each callback, which would double the time that
+ * migrations take.
  */
 public final class MapOperations {
 
@@ -61,7 +62,8 @@ public final class MapOperations {
             StateBatch batch, BiConsumer<K, R> results) {
         return node.getOperationService()
             .createInvocationBuilder(MapService.SERVICE_NAME, batch, partition)
-            // Allows calls from response threads, which send the next batch.
+            // The next batch is sent from one of Hazelcast's response threads, which may
+            // make only asynchronous calls.
             .setAsync()
             .setFailOnIndeterminateOperationState(strict)
             .<MapEntries>invoke()

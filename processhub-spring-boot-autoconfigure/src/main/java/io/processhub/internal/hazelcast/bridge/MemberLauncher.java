@@ -64,7 +64,10 @@ public final class MemberLauncher {
             this.interceptor = interceptor;
         }
 
-        /** This is the first method that a starting member calls. */
+        /**
+         * Notify the callbacks that the member is starting. Hazelcast calls this method
+         * before the others, so it is the earliest opportunity.
+         */
         @Override
         public AddressPicker createAddressPicker(Node node) {
             this.callbacks.starting(new MemberNode(node));
@@ -132,7 +135,10 @@ public final class MemberLauncher {
             } : joiner;
         }
 
-        /** Repeats the check that Hazelcast makes for its own discovery joiner. */
+        /**
+         * Return whether discovery uses public addresses. This repeats the check that
+         * Hazelcast makes when it creates its own {@link DiscoveryJoiner}.
+         */
         private static boolean usesPublicAddresses(Node node, MemberNode member) {
             return node.getProperties().getBoolean(ClusterProperty.DISCOVERY_SPI_PUBLIC_IP_ENABLED)
                     || AliasedDiscoveryConfigUtils.allUsePublicAddress(

@@ -95,7 +95,8 @@ public final class MemberNode {
         this.node.getNodeEngine()
             .getOperationService()
             .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery, target.getAddress())
-            // Allows calls from response threads, which start the next delivery.
+            // The next delivery is sent from one of Hazelcast's response threads, which
+            // may make only asynchronous calls.
             .setAsync()
             .<Boolean>invoke()
             .whenCompleteAsync(callback, ConcurrencyUtil.CALLER_RUNS);
@@ -140,7 +141,8 @@ public final class MemberNode {
     }
 
     /**
-     * Listen to the log. Messages of our joiners appear under Hazelcast's logger name.
+     * Add a log listener. Messages from the joiner subclasses in {@link MemberLauncher}
+     * are passed on under the logger name of Hazelcast's own joiner.
      */
     public void addLogListener(Level level, LogListener listener) {
         this.node.loggingService.addLogListener(level, (event) -> {

@@ -8,10 +8,10 @@ import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.MonotonicClock;
 
 /**
- * A clock for Hazelcast that never steps: the wall-clock time at its creation plus the
- * time elapsed since. Hazelcast times heartbeats, operation timeouts, joins and
- * write-behind delays by its clock. With the wall clock, a step of a few seconds makes
- * members discard each other's heartbeats and split the cluster.
+ * A clock for Hazelcast that never jumps. It returns the system time at its creation plus
+ * the time elapsed since. Hazelcast uses its clock for heartbeats, operation timeouts,
+ * joins and write-behind delays. If it used the system time, a jump of a few seconds
+ * would make members discard each other's heartbeats and split the cluster.
  * <p>
  * Hazelcast has one clock per JVM, which it chooses by a system property on first use.
  */
@@ -49,14 +49,15 @@ public class SteadyClock extends Clock.ClockImpl {
             Clock.currentTimeMillis();
         }
         finally {
-            // Other applications in this JVM may have Hazelcast without this class.
+            // Undo both settings, because other applications in this JVM may use
+            // Hazelcast without having this class.
             thread.setContextClassLoader(previous);
             System.clearProperty(ClockProperties.HAZELCAST_CLOCK_IMPL);
         }
         if (!inUse.get()) {
             EscapingLogger.of(SteadyClock.class)
-                .info("Hazelcast was used before ProcessHub started, so Hazelcast follows the wall clock, and a clock "
-                        + "step can split the cluster. To prevent that, start the JVM with -D{}={}",
+                .info("Hazelcast was used before ProcessHub started, so Hazelcast follows the system time, and a jump of "
+                + "the system time can split the cluster. To prevent that, start the JVM with -D{}={}",
                         ClockProperties.HAZELCAST_CLOCK_IMPL, PUBLIC_NAME);
         }
     }

@@ -23,9 +23,10 @@ import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
- * Notifies a listener of membership changes and of the Hazelcast instance's shutdown.
- * Each event triggers a read of the whole member list under a lock. The last notification
- * is therefore correct even if events are late or missing, as they are during a merge.
+ * Notifies a listener when the membership changes or the Hazelcast instance shuts down.
+ * Each event triggers a read of the whole member list under a lock. The most recent
+ * notification is therefore correct even if events are delayed or missing, as they are
+ * during a cluster merge.
  */
 final class ClusterWatch implements MembershipListener, LifecycleListener {
 
@@ -71,8 +72,9 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     }
 
     /**
-     * Poll the instance, because it does not notify its listeners if it shuts down after
-     * running out of memory.
+     * Poll until the Hazelcast instance has shut down. Polling is needed because
+     * Hazelcast does not notify its listeners if it shuts down after running out of
+     * memory.
      */
     private void watchForEnd() {
         try {
@@ -159,8 +161,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     }
 
     /**
-     * Notify the listener even if the member list has not changed, because the maps of
-     * both sides have only now been merged.
+     * Notify the listener that a cluster merge has completed. The member list may not
+     * have changed, but the maps now contain the data of both sides.
      */
     private synchronized void publishNodesAfterMerge() {
         this.lastNodes = List.of();

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Delivers messages to one node in order. Only one delivery is in flight at a time,
- * because Hazelcast may reorder concurrent operations. Messages that arrive meanwhile
- * form the next delivery.
+ * Sends messages to one Hazelcast member in order. Messages are sent in batches, called
+ * deliveries. Only one delivery is in flight at a time, because Hazelcast may reorder
+ * concurrent operations. Messages that are queued meanwhile form the next delivery.
  * <p>
- * An unacknowledged delivery delays the next one only for a limited time, because
- * Hazelcast would take about 15 s to report a broken connection. If that delivery arrives
- * after all, it arrives out of order. This class is thread-safe and never blocks.
+ * If a delivery is not acknowledged within a timeout, the next one is sent anyway,
+ * because Hazelcast would take about 15 s to report a broken connection. The
+ * unacknowledged delivery may then still arrive, out of order. This class is thread-safe
+ * and never blocks.
  */
 final class DeliveryQueue {
 
@@ -94,7 +95,10 @@ final class DeliveryQueue {
         }
     }
 
-    /** A failed delivery must not block the next one. */
+    /**
+     * Start a delivery. An exception is returned as a failed future, so that it does not
+     * block the next delivery.
+     */
     private CompletableFuture<?> begin(List<Parcel> parcels) {
         try {
             return this.delivery.apply(parcels);

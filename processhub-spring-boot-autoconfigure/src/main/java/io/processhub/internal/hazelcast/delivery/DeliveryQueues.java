@@ -8,22 +8,29 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * The two message queues for one node, each of which preserves order. Voting messages
- * have their own queue, so that a lease cannot expire while its renewal waits behind
- * registry updates.
- *
+ * The two queues of messages for one Hazelcast member. Each queue preserves order. Voting
+ * messages have their own queue, so that a lease cannot expire while its renewal waits
+ * behind registry updates.
  * @param votes the queue for messages about leases and grants
  * @param others the queue for all other messages
  */
 record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
 
-    /** Shorter than a lease, because a later vote would be useless. */
+    /**
+     * How long unacknowledged voting messages delay the next ones. It is shorter than a
+     * lease, because a vote is useless once the lease has expired.
+     */
     private static final Duration VOTE_TIMEOUT = Duration.ofMillis(250);
 
-    /** Longer than the typical pauses of a busy JVM. */
+    /**
+     * How long other unacknowledged messages delay the next ones. It is longer than the
+     * typical pause of a busy JVM.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** Transports parcels to a node. */
+    /**
+     * Sends a batch of outgoing messages over the network to another Hazelcast member.
+     */
     interface Carrier {
 
         /**

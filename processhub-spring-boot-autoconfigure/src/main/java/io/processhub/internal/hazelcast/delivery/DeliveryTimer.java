@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Times out the deliveries of one queue, which has one delivery in flight at a time. One
- * scheduled task covers all deliveries that start before it runs, whereas
- * {@link CompletableFuture#orTimeout} would wake a thread twice per delivery. This class
- * is thread-safe.
+ * Applies a timeout to the batch of messages that a {@link DeliveryQueue} has in flight.
+ * A single scheduled task is reused for all batches that start before the task runs. This
+ * is cheaper than {@link CompletableFuture#orTimeout}, which would wake a thread twice
+ * per batch. This class is thread-safe.
  */
 final class DeliveryTimer {
 

@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A {@link Cluster} of Hazelcast members. Each hub has its own instance. A node's ID is
- * its member UUID, which changes after each merge.
+ * A {@link Cluster} whose nodes are Hazelcast members. Each hub has its own {@code
+ * HazelcastCluster}. A node's ID is the UUID of the Hazelcast member, which changes after
+ * each cluster merge.
  * <p>
  * This class is thread-safe. The listener is called on Hazelcast's threads, or on the
- * sender's thread for a message to the local node. Closing it does not shut down
+ * sender's thread for a message to the local node. {@link #close} does not shut down
  * Hazelcast.
  */
 public final class HazelcastCluster implements Cluster {
@@ -54,22 +55,25 @@ public final class HazelcastCluster implements Cluster {
     public HazelcastCluster(HazelcastInstance hazelcast, String hubId) {
         if (!MemberNode.isMember(hazelcast)) {
             throw new IllegalArgumentException(
-                    "Hazelcast instance '" + hazelcast.getName() + "': " + hazelcast.getClass().getName()
-                            + " (expected: a member created by Hazelcast.newHazelcastInstance)");
+                    "Hazelcast instance '" + hazelcast.getName() + "' is a " + hazelcast.getClass().getName()
+                    + ", not a cluster member. Create it with Hazelcast.newHazelcastInstance.");
         }
         this.hazelcast = hazelcast;
         this.hubId = hubId;
     }
 
     /**
-     * Make a node announce its protocol version when it joins. This applies even to a
-     * node without a hub, because it stores a share of the maps.
+     * Make a Hazelcast member announce its ProcessHub protocol version when it joins.
+     * Even a member that runs no hub must do so, because it stores a share of the maps.
      */
     public static void announceProtocol(Config config) {
         config.getMemberAttributeConfig().setAttribute(PROTOCOL, String.valueOf(Message.PROTOCOL));
     }
 
-    /** Register the source of the peers that a member is searching for. */
+    /**
+     * Register the supplier of the addresses that this member is trying to reach, for
+     * {@link #unreachedPeers}.
+     */
     public static void reportPeers(Config config, Supplier<List<String>> peers) {
         config.getUserContext().put(PEERS, peers);
     }
@@ -83,7 +87,7 @@ public final class HazelcastCluster implements Cluster {
     public void open(Listener listener) {
         if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
             throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"
-                    + this.hazelcast.getName() + "' (expected: a unique ID for each hub on an instance)");
+                    + this.hazelcast.getName() + "'. Give each hub its own ID.");
         }
         ClusterWatch opened = new ClusterWatch(this.hazelcast, listener, this.queues.keySet()::retainAll);
         this.watch = opened;
@@ -204,8 +208,8 @@ public final class HazelcastCluster implements Cluster {
                 undelivered(parcels);
             }
         });
-        // The queue may time out the copy. Senders must still be notified of a late
-        // response.
+        // Return a copy, because the queue fails the returned future on timeout. The
+        // callback above must still run if the response arrives after that timeout.
         return answer.copy();
     }
 

@@ -7,7 +7,10 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.runtime.Cluster.Listener;
 
-/** Notifies a listener while Hazelcast migrates partitions to nodes that have joined. */
+/**
+ * Notifies a listener when Hazelcast starts and finishes moving its data partitions to
+ * members that have joined.
+ */
 final class PartitionWatch {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -15,8 +18,8 @@ final class PartitionWatch {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     /**
-     * Two checks are needed, because the first may run before the master has planned the
-     * migrations.
+     * How many consecutive polls must find no migration in progress. One is not enough,
+     * because it may run before Hazelcast has planned the migrations.
      */
     private static final int STABLE_POLLS = 2;
 

@@ -12,7 +12,8 @@ import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes and deletions that a durable store needs when one bucket replaces another.
+ * The registry records to write to the database or delete from it when a {@link
+ * RegistryBucket} is replaced with a new version.
  */
 final class BucketChange {
 
@@ -22,7 +23,10 @@ final class BucketChange {
 
     private final List<ChildRecord> deleted = new ArrayList<>(0);
 
-    /** Compute the difference between two buckets, when it was not recorded. */
+    /**
+     * Compute the change by comparing two versions of a bucket. Use this if {@link
+     * RegistryBucket#change} does not know the change.
+     */
     static BucketChange between(RegistryBucket before, RegistryBucket after) {
         Map<ChildKey, ChildRecord> old = new HashMap<>();
         before.rows().forEach((row) -> old.put(row.key(), row));
@@ -36,7 +40,8 @@ final class BucketChange {
     void add(@Nullable ChildRecord before, @Nullable ChildRecord after) {
         ChildRecord either = (after != null) ? after : before;
         if (either != null && EntityKeys.isEntity(either.key())) {
-            // An entity's record exists only while it is active.
+            // Do not persist the record of an entity, because it exists only while the
+            // entity is active.
             return;
         }
         if (after == null) {

@@ -20,9 +20,11 @@ import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the responses of several buckets, which may arrive on any thread. Completes
- * with the last response, or fails on the first failure or on timeout. Rejections by the
- * durable store are reported together after the last response.
+ * Collects the responses to registry commands that were sent to several map entries
+ * ({@link RegistryBucket}s). The responses may arrive on any thread. This future
+ * completes with the last response, or fails on the first failure or on timeout.
+ * Rejections by the durable store are an exception: they are reported together after the
+ * last response.
  */
 final class BucketResponses extends CompletableFuture<List<@Nullable ChildRecord>> {
 

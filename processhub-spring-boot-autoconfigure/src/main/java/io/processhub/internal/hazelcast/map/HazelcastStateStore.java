@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class HazelcastStateStore implements StateStore {
 
     /**
-     * How long a batch without a response delays the next one. Hazelcast takes far too
-     * long to notice a response that was lost with its connection.
+     * How long to wait for the response to a batch before sending the next batch anyway.
+     * Hazelcast takes far too long to notice that a response was lost with its
+     * connection.
      */
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(1);
 
@@ -45,12 +46,15 @@ public final class HazelcastStateStore implements StateStore {
     private final Duration timeLimit;
 
     /**
-     * One queue per bucket. A bucket's children are in one partition, unless the
-     * application has customized partitioning.
+     * The queues of pending commands, by {@link RegistryBucket} number. All children of a
+     * bucket are in one Hazelcast partition, unless the application has customized
+     * partitioning.
      */
     private final Map<Integer, StateQueue> queues = new ConcurrentHashMap<>();
 
-    /** The same for writes that the backups must acknowledge. */
+    /**
+     * Like {@link #queues}, but for writes that fail unless the backups acknowledge them.
+     */
     private final Map<Integer, StateQueue> strictQueues = new ConcurrentHashMap<>();
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
@@ -127,16 +131,17 @@ public final class HazelcastStateStore implements StateStore {
     /** Execute a batch, with one timeout for all its commands. */
     private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands, boolean strict) {
         TimedResponse<Map<ChildKey, StoredState>> answer = new TimedResponse<>(this.timeLimit);
-        // Hazelcast keeps 8 KB buffers for each thread that serializes, until the thread
-        // ends. Use a short-lived thread instead of the child's.
+        // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
+        // KB buffers for each thread that serializes, until that thread ends.
         Thread.startVirtualThread(() -> this.map.apply(commands, strict)
             .whenComplete((states, failure) -> pass(states, asTimeout(failure), answer)));
         return answer;
     }
 
     /**
-     * The queue repeats the commands of a failed batch unless it timed out. A repeated
-     * write changes nothing, so it would succeed without reaching the backup.
+     * Convert a missing backup acknowledgement to a {@link TimeoutException}, the only
+     * failure that {@link StateQueue} does not retry. A retry would change nothing in the
+     * map, so it would report success without reaching the backup.
      */
     private static @Nullable Throwable asTimeout(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

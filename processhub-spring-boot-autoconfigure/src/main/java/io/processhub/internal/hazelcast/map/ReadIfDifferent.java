@@ -15,9 +15,10 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a registry bucket only if the caller needs it. Returns {@code null} if the bucket
- * has the digest that the caller knows and contains no tombstones, which might have
- * expired.
+ * Reads a {@link RegistryBucket} only if the caller needs it. Returns {@code null} if the
+ * bucket matches the digest of the caller's copy. A bucket that contains tombstones
+ * (records of removed children) is always returned, so that the caller can check whether
+ * they have expired.
  */
 public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket>,
         ReadOnly, IdentifiedDataSerializable {

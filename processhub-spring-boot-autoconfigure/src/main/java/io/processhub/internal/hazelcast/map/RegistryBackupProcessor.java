@@ -16,8 +16,8 @@ import io.processhub.internal.hazelcast.wire.WireType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the changes that {@link RegistryEntryProcessor} computed to a bucket or to its
- * backups.
+ * Applies the changes that {@link RegistryEntryProcessor} computed to an entry of the
+ * registry map, or to a backup of that entry.
  */
 public final class RegistryBackupProcessor
         implements EntryProcessor<Integer, RegistryBucket, Object>, IdentifiedDataSerializable {

@@ -19,11 +19,13 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of the registry map: the records of all children whose keys fall into one of
- * {@value #COUNT} buckets. Records share an entry because Hazelcast waits for backups
- * only in single-entry operations. A multi-entry operation is acknowledged before its
- * backups exist. A bucket is never modified once it is in the map, so any thread may read
- * it.
+ * One value of the registry map, which holds the records of many children. Each child
+ * belongs to one of {@value #COUNT} buckets, depending on its key.
+ * <p>
+ * Grouping the records allows a batch to be written with single-entry operations, for
+ * which Hazelcast waits for the backups. A multi-entry operation would be acknowledged
+ * before its backups exist. A bucket is never modified once it is in the map, so any
+ * thread may read it.
  */
 public final class RegistryBucket implements IdentifiedDataSerializable {
 
@@ -35,7 +37,7 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
 
     private static final ChildRecord[] NONE = {};
 
-    /** Sorted by key. */
+    /** The registry records, sorted by key. */
     private ChildRecord[] rows = NONE;
 
     private @Nullable BucketChange change;
@@ -54,9 +56,10 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * Return the difference from the bucket that this one was derived from, which must be
-     * persisted before this one replaces it. Returns {@code null} if the difference is
-     * unknown, for example after deserialization.
+     * Return how this bucket differs from the previous version, from which it was
+     * derived. The difference must be persisted before this bucket replaces that version.
+     * Returns {@code null} if the difference is unknown, for example after
+     * deserialization.
      */
     @Nullable BucketChange change() {
         return this.change;
@@ -73,8 +76,8 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * Search from index {@code first}, with the return value of
-     * {@link Arrays#binarySearch(Object[], Object)}.
+     * Find the index of a key, starting at index {@code first}. The result has the same
+     * meaning as that of {@link Arrays#binarySearch(Object[], Object)}.
      */
     private int place(ChildKey key, int first) {
         int low = first;
@@ -120,8 +123,9 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     }
 
     /**
-     * Return a bucket with the records of both. If both have a record for a child, use
-     * the newer record with the most recently changed spec.
+     * Return a bucket with the records of this bucket and the other one. If both have a
+     * record for a child, the newer of the two records is used. Its spec is taken from
+     * whichever record has the more recently changed spec.
      */
     public RegistryBucket mergedWith(RegistryBucket other) {
         SortedMap<ChildKey, @Nullable ChildRecord> newer = new TreeMap<>();

@@ -19,8 +19,8 @@ import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies commands atomically to the records of one bucket. Backups receive the changed
- * records instead of the commands, so they cannot diverge.
+ * Applies commands atomically to the records of one {@link RegistryBucket}. Backups
+ * receive the changed records instead of the commands, so they cannot diverge.
  */
 public final class RegistryEntryProcessor
         implements EntryProcessor<Integer, RegistryBucket, RowList>, IdentifiedDataSerializable {
@@ -60,7 +60,9 @@ public final class RegistryEntryProcessor
         return new RowList(rows);
     }
 
-    /** Return {@code null} if nothing changed, because no backup is needed. */
+    /**
+     * Return the processor that updates the backups, or {@code null} if nothing changed.
+     */
     @Override
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<Integer, RegistryBucket, RowList> getBackupProcessor() {

@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A write-through map store for the registry. A change is persisted before it is applied,
  * so an acknowledged change is durable and a rejected change has no effect. Only changes
- * that matter after a restart are written, so a takeover does not depend on the database.
- * The owner and each backup load a bucket once, on first access, which avoids a bulk load
- * by all members. Runs on Hazelcast's threads, and blocks them while the store blocks.
+ * that matter after a restart of all members are written, so a takeover does not depend
+ * on the database.
+ * <p>
+ * There is no bulk load at startup. Each member that holds a {@link RegistryBucket} or
+ * its backup loads it once, on first access. The methods run on Hazelcast's threads and
+ * block them while waiting for the database.
  */
 public final class RegistryMapStore implements MapStore<Integer, RegistryBucket> {
 

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Compares the buckets that certain nodes own with a member's view. An instance is used
- * once, by one thread, and may block.
+ * Compares the registry map with this member's view, its local copy of the registry. Only
+ * the map entries that are stored on this member or on the given other members are
+ * compared. A scan is used once, by one thread, and may block.
  */
 final class RegistryScan {
 
@@ -60,7 +61,10 @@ final class RegistryScan {
         return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired);
     }
 
-    /** Compare one bucket. If it cannot be loaded, a later scan retries it. */
+    /**
+     * Compare one {@link RegistryBucket} with the view. If it cannot be loaded from the
+     * database, skip it until the next scan.
+     */
     private void scanBucket(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
         try {
             RegistryBucket different = different(map, number, viewed);
@@ -73,14 +77,18 @@ final class RegistryScan {
         }
     }
 
-    /** Fetch a bucket only if it differs, which is rare. */
+    /**
+     * Fetch a bucket from the map, or return {@code null} if it matches the view, as it
+     * usually does.
+     */
     private static @Nullable RegistryBucket different(IMap<Integer, RegistryBucket> map, int number,
             List<ChildRecord> viewed) {
         try {
             return map.executeOnKey(number, new ReadIfDifferent(RegistryView.digest(viewed)));
         }
         catch (SplitBrainProtectionException ex) {
-            // Without quorum, only plain reads are allowed.
+            // Without quorum, Hazelcast rejects entry processors but allows plain reads,
+            // so fetch the whole bucket.
             RegistryBucket bucket = map.get(number);
             return (bucket == null) ? new RegistryBucket() : bucket;
         }
@@ -97,8 +105,10 @@ final class RegistryScan {
     }
 
     /**
-     * If the view has an older record for the child, it must receive the tombstone,
-     * however old that is. Only then can the tombstone be purged.
+     * Report a record that is newer in the map than in the view, or a tombstone (the
+     * record of a removed child) that has expired. If the view still has an older record
+     * for the child, the tombstone is reported as newer, even if it has expired. The view
+     * must learn of the removal before the tombstone is purged.
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isRemoved() && mapped.claims().isEmpty()

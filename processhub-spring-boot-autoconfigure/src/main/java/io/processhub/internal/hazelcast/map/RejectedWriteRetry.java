@@ -31,7 +31,9 @@ final class RejectedWriteRetry {
 
     private final Supplier<Duration> retryPeriod;
 
-    /** The supplier of the retry period is called only after a rejection. */
+    /**
+     * Create a retry for the given period. The supplier is called only after a rejection.
+     */
     RejectedWriteRetry(Supplier<Duration> retryPeriod) {
         this.retryPeriod = retryPeriod;
     }
@@ -48,8 +50,8 @@ final class RejectedWriteRetry {
      */
     <T> void tryAgain(Future<?> waiting, Supplier<CompletionStage<T>> write,
             BiConsumer<@Nullable T, @Nullable Throwable> result) {
-        // Without an executor, Hazelcast would start a thread for each response on
-        // machines with few processors.
+        // Pass an executor, because on a machine with few CPUs the default executor would
+        // start a thread for each response.
         write.get().whenCompleteAsync((answer, failure) -> {
             if (isRejection(failure) && !waiting.isDone() && isInTime()) {
                 SOON.execute(() -> tryAgainOrFail(waiting, write, result));

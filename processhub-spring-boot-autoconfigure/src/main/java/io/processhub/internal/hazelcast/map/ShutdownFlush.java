@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Limits the time for persisting pending states when a member shuts down, which mainly
- * affects the last member. Hazelcast flushes on the shutdown thread and retries each
- * entry several times, without a timeout. This class applies one timeout to all writes
- * while the store accepts none. The remaining states are then dropped, and their number
- * is logged.
+ * Limits how long a member that shuts down tries to write the pending states of children
+ * to the database. This mainly affects the last member of the cluster. Hazelcast writes
+ * these states on the shutdown thread and retries each one several times, without a
+ * timeout. This class gives up once no write has succeeded for a given time. The
+ * remaining states are then dropped, and their number is logged.
  */
 public final class ShutdownFlush implements LifecycleListener, HazelcastInstanceAware {
 
@@ -88,7 +88,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     private void reportMissing() {
         if (!this.missing.isEmpty()) {
             log.error(
-                    "Failed to write the latest states of {} children to the database. They will resume from older states: {}",
+                    "Failed to write the latest states of {} children to the database. These children will resume from the states that were last written. Cause: {}",
                     this.missing.size(), this.reason);
             this.missing.clear();
         }

@@ -40,7 +40,10 @@ public final class StateEntryProcessor
         commands.forEach((command) -> this.commands.put(command.key(), command));
     }
 
-    /** Return {@code null} if no state remains. */
+    /**
+     * Apply the command for one child. Returns the command's response, or {@code null} if
+     * the child has no state afterward.
+     */
     @Override
     public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
         ChildKey child = entry.getKey().child();
@@ -54,7 +57,9 @@ public final class StateEntryProcessor
         return (after == null) ? null : new StateEntry(command.response(after));
     }
 
-    /** Return {@code null} if nothing changed, because no backup is needed. */
+    /**
+     * Return the processor that updates the backups, or {@code null} if nothing changed.
+     */
     @Override
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<StateKey, StateEntry, StateEntry> getBackupProcessor() {

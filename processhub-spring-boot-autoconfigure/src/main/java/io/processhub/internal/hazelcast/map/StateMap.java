@@ -45,7 +45,8 @@ final class StateMap {
                 .thenApply((done) -> states);
         }
         catch (RuntimeException | Error ex) {
-            // The next batch waits for this stage to complete.
+            // Return the failure instead of throwing it, because the next batch is sent
+            // only when the returned stage completes.
             return CompletableFuture.failedFuture(ex);
         }
     }

@@ -34,7 +34,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** Used only by the thread that shuts the member down. */
+    /**
+     * The states to write in batches at the end of the shutdown. Only the thread that
+     * shuts the member down uses this map.
+     */
     private final Map<ChildKey, StoredState> pending = new LinkedHashMap<>();
 
     private final DurableStates states;
@@ -51,8 +54,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     }
 
     /**
-     * Skip the load on a partition thread, which all maps share. Only backups load on
-     * such a thread, and they receive whole entries anyway.
+     * Load a child's state from the database. On a Hazelcast partition thread, return
+     * {@code null} instead, because all maps share that thread and it must not block.
+     * This is safe because only backups load on such a thread, and they receive whole
+     * entries anyway.
      */
     @Override
     public @Nullable StateEntry load(StateKey key) {
@@ -91,7 +96,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         storeAll(Map.of(key, entry));
     }
 
-    /** Skip states that were opened but never saved. */
+    /**
+     * Write the states to the database, skipping the entries of children that have not
+     * saved any state yet.
+     */
     @Override
     public void storeAll(Map<StateKey, StateEntry> entries) {
         Map<ChildKey, StoredState> kept = new HashMap<>();
@@ -107,8 +115,9 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
             change(kept.keySet(), () -> this.states.save(kept));
             return;
         }
-        // Hazelcast now passes one entry at a time. A transaction for each would make a
-        // member with many children exceed the grace period of its platform.
+        // During shutdown, Hazelcast passes one entry at a time, so collect the entries
+        // and write them in batches. With one transaction each, a member with many
+        // children would exceed the shutdown timeout of its platform, such as Kubernetes.
         if (this.pending.isEmpty()) {
             this.flush.defer(this::savePending);
         }
@@ -131,7 +140,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         this.pending.clear();
     }
 
-    /** Falls back to single writes, in case the database rejects only some states. */
+    /**
+     * Write a batch. If that fails, write each state separately, because the database may
+     * be rejecting only some of them.
+     */
     private void saveBatch(Map<ChildKey, StoredState> batch) {
         if (!batch.isEmpty() && !trySave(batch)) {
             batch.forEach((key, state) -> {
@@ -183,7 +195,10 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         }
     }
 
-    /** An entity is in the map only if it is not durable. */
+    /**
+     * Return whether this store persists the key's state. Entities are excluded, because
+     * only non-durable entities keep their state in this map.
+     */
     private static boolean isStored(StateKey key) {
         return !EntityKeys.isEntity(key.child());
     }

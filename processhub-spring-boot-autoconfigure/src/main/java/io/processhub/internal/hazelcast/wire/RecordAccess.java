@@ -13,9 +13,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a record's components and calls its constructor, through a small generated class.
- * With reflection or method handles, the JVM would generate and compile a class for each
- * component, just when a new member has to start or take over thousands of children.
+ * Reads a record's components and calls its constructor, through one small generated
+ * class per record type. Reflection and method handles are avoided, because the JVM would
+ * generate and compile a class for each component. That cost would arise just when a new
+ * member has to start or take over thousands of children.
  */
 public interface RecordAccess {
 
@@ -49,7 +50,9 @@ public interface RecordAccess {
         }
     }
 
-    /** {@code values[0] = ((Type) record).first(); …} */
+    /**
+     * Generate the body of {@link #read}: {@code values[0] = ((Type) record).first(); …}
+     */
     private static void writeRead(CodeBuilder code, Class<?> type) {
         RecordComponent[] fields = type.getRecordComponents();
         for (int i = 0; i < fields.length; i++) {
@@ -64,7 +67,10 @@ public interface RecordAccess {
         code.return_();
     }
 
-    /** {@code return new Type((First) values[0], …);} */
+    /**
+     * Generate the body of {@link #create}: {@code return new Type((First) values[0],
+     * …);}
+     */
     private static void writeCreate(CodeBuilder code, Class<?> type) {
         RecordComponent[] fields = type.getRecordComponents();
         code.new_(name(type)).dup();

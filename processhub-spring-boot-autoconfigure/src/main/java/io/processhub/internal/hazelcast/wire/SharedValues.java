@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedValues {
 
-    /** Longer strings are arguments or replies, which rarely repeat. */
+    /**
+     * The maximum length of an interned string. Longer strings are usually arguments or
+     * replies, which rarely repeat.
+     */
     private static final int LONGEST = 64;
 
     private static final int TEXT_BITS = 10;

@@ -15,8 +15,9 @@ import io.processhub.internal.runtime.StateCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type numbers of messages, commands and errors, which are the first byte of each.
- * Never reuse a number. Add a new type at the end of its list.
+ * Assigns a number to each type of message, command and error. The number is the first
+ * byte of the serialized value. Never reuse a number. Add a new type at the end of its
+ * list.
  */
 final class TypeNumbers {
 
@@ -64,7 +65,7 @@ final class TypeNumbers {
 
     /**
      * Return the format for a sealed interface: the type number, followed by the record.
-     * An unknown number comes from a later version.
+     * Reading fails for an unknown number, which a newer version of ProcessHub may send.
      */
     static ValueFormat<Object> of(Class<?> family) {
         return new ValueFormat<>((out, value) -> {
@@ -78,8 +79,9 @@ final class TypeNumbers {
                 return null;
             }
             if (type == null || !family.isAssignableFrom(type)) {
-                throw new HazelcastSerializationException("ProcessHub: " + family.getSimpleName() + " number " + number
-                        + " is unknown to this version; a later version probably wrote it");
+                throw new HazelcastSerializationException("Cannot read a " + family.getSimpleName() + ": type ID " + number
+                + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
+                + " Upgrade this member.");
             }
             return RecordFormat.of(type).read(in);
         }, () -> {

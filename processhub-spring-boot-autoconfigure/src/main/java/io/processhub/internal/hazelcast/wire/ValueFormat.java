@@ -29,8 +29,9 @@ record ValueFormat<T>(BiConsumer<WireOutput, T> writer, Function<WireInput, @Nul
     }
 
     /**
-     * Return the same format with a fast path for a value that most records have. That
-     * value's bytes are precomputed, and all readers share one instance of it.
+     * Return the same format with a fast path for one very common value, such as a
+     * default. That value's bytes are precomputed, and reading them always returns the
+     * same object.
      */
     ValueFormat<T> withFastPath(T usual) {
         WireOutput written = new WireOutput();

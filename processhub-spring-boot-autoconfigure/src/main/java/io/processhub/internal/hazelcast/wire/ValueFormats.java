@@ -63,15 +63,15 @@ final class ValueFormats {
     }
 
     /**
-     * A child's arguments can be any object locally, but must be converted to JSON before
-     * they are sent.
+     * Return the JSON text of a child's arguments. The arguments can be any object within
+     * a member, but must already have been converted to {@link Json} when they are sent.
      */
     private static String json(Object args) {
         if (args instanceof Json json) {
             return json.text();
         }
         throw new IllegalArgumentException(
-                "args: " + args.getClass().getName() + " (expected: JSON, because they are sent to another member)");
+                "args: " + args.getClass().getName() + " cannot be sent to another member. Convert the arguments to JSON first.");
     }
 
     @SuppressWarnings("unchecked")
@@ -89,7 +89,7 @@ final class ValueFormats {
             case ParameterizedType generic -> collection((Class<?>) generic.getRawType(),
                     Arrays.stream(generic.getActualTypeArguments()).map(ValueFormats::of).toList());
             default -> throw new IllegalArgumentException(
-                    "type: " + type + " (expected: a type that the wire format supports)");
+                    "The wire format does not support the type " + type);
         };
     }
 
@@ -98,8 +98,9 @@ final class ValueFormats {
         return new ValueFormat<Object>((out, value) -> out.octet(((Enum<?>) value).ordinal() + 1), (in) -> {
             int number = in.octet();
             if (number > constants.length) {
-                throw new HazelcastSerializationException("ProcessHub: " + type.getSimpleName() + " number " + number
-                        + " is unknown to this version; a later version probably wrote it");
+                throw new HazelcastSerializationException("Cannot read the enum " + type.getSimpleName() + ": constant " + number
+                + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
+                + " Upgrade this member.");
             }
             return (number == 0) ? null : constants[number - 1];
         }, () -> constants[0]);

@@ -68,15 +68,15 @@ public final class Wire {
     public static <T> T read(DataInput in, Class<T> type) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
-            throw new HazelcastSerializationException("ProcessHub wire format: " + format + " (expected: " + FORMAT
-                    + "; a member runs an incompatible version of ProcessHub)");
+            throw new HazelcastSerializationException("Cannot read data in ProcessHub wire format " + format
+            + ", because this member uses format " + FORMAT + ". Run compatible versions of ProcessHub on all members.");
         }
         return value(type, bytes(in, in.readInt()));
     }
 
     /**
-     * Read in chunks, so that a corrupt size cannot cause an allocation much larger than
-     * the data.
+     * Read {@code size} bytes. The buffer grows as data is read, so that a corrupt size
+     * cannot cause an allocation much larger than the data.
      */
     private static byte[] bytes(DataInput in, int size) throws IOException {
         byte[] bytes = new byte[Math.clamp(size, 0, CHUNK_SIZE)];

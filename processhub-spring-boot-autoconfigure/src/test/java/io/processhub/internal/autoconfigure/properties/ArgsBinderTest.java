@@ -38,7 +38,7 @@ class ArgsBinderTest {
                     args.first.sice    | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
                     args.more[0].sice  | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
                     args.named.a.sice  | Step has no property 'sice' (expected: one of [size, name]); did you mean 'size'?
-                    args.shape.radius  | Shape is an interface, which Spring Boot cannot bind (expected: a record, or starting the child programmatically)
+                    args.shape.radius  | Shape is an interface, which Spring Boot cannot bind. Use a record for the arguments, or start the child from code.
                     """)
     void invalidArgumentIsReported(String property, String reason) {
         ArgsBinder binder = new ArgsBinder(new Binder(new MapConfigurationPropertySource(Map.of(property, "1"))));

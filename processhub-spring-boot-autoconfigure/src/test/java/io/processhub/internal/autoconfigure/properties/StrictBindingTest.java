@@ -133,7 +133,7 @@ class StrictBindingTest {
             "hubs: {prices: {shutdown-timeout: 60}}", "lease-duration: ${t:2}", "max-state-size: 10",
             "max-message-size: 100" })
     void implausibleNumberWithoutUnitIsRejected(String line) throws IOException {
-        assertThat(yamlFailureMessage(line)).contains("without a unit is", "(expected: a unit, such as");
+        assertThat(yamlFailureMessage(line)).contains("without a unit is", "Add a unit, such as");
     }
 
     @Test
@@ -163,7 +163,7 @@ class StrictBindingTest {
                     restart: {within: 12:30}                    | YAML parses 12:30 as 750
                     cluster: {labels: {NO: fjord}}              | YAML parses the name as false
                     cluster: {labels: {Größe (m): 3}}           | Spring Boot removes characters from 'Größe (m)'
-                    children: [{id: a, type: b, metadata: {Tenant Name: x}}] | (expected: brackets around the name, "[Tenant Name]")
+                    children: [{id: a, type: b, metadata: {Tenant Name: x}}] | Put the name in brackets: "[Tenant Name]"
                     hubs: {prices: {enabled: true}, Prices: {enabled: true}} | 'prices' and 'Prices' are the same name to Spring Boot
                     cluster: {labels: {zone: a, Zone: b}}       | are the same name to Spring Boot
                     hubs: "prices, games"                       | processhub.hubs.prices.hub-id: prices
@@ -202,7 +202,7 @@ class StrictBindingTest {
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             hub-id="feeds"                 | feeds without quotes
             cluster.join.members="a:1,b:2" | a:1,b:2 without quotes
-            cluster.name=Zürich            | 'Zürich' was read in the wrong encoding (expected: Z\\u00fcrich
+            cluster.name=Zürich            | 'Zürich' was read in the wrong encoding. Write Z\\u00fcrich
             cluster.labels[Größe]=3        | was read in the wrong encoding
             """)
     void literalQuotesAndWrongEncodingAreRejected(String line, String reason) throws IOException {
@@ -212,22 +212,22 @@ class StrictBindingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
-            hub-id=feeds # comment                        | feeds, with the comment on a separate line
-            hub-id=feeds #comment                         | feeds, with the comment on a separate line
-            hub-id="feeds" # comment                      | "feeds", with the comment on a separate line
-            hub-id=${name:feeds} # comment                | ${name:feeds}, with the comment on a separate line
-            enabled=true # comment                        | true, with the comment on a separate line
-            cluster.port=5701 # comment                   | 5701, with the comment on a separate line
-            cluster.weight=2 # comment                    | 2, with the comment on a separate line
-            cluster.join.mode=tcp # comment               | tcp, with the comment on a separate line
-            cluster.join.members=a:1, b:2 # comment       | a:1, b:2, with the comment on a separate line
-            cluster.join.kubernetes.service-dns=a # dns   | a, with the comment on a separate line
-            cluster.labels.zone=a # comment               | a, with the comment on a separate line
-            shutdown-timeout=60s # comment                | 60s, with the comment on a separate line
-            max-state-size=1MB # comment                  | 1MB, with the comment on a separate line
-            children[0].tags=a # comment                  | a, with the comment on a separate line
-            hubs.prices.shutdown-timeout=60s # comment    | 60s, with the comment on a separate line
-            hubs.prices.hub-id=feeds # comment            | feeds, with the comment on a separate line
+            hub-id=feeds # comment                        | feeds, and move the comment to a separate line
+            hub-id=feeds #comment                         | feeds, and move the comment to a separate line
+            hub-id="feeds" # comment                      | "feeds", and move the comment to a separate line
+            hub-id=${name:feeds} # comment                | ${name:feeds}, and move the comment to a separate line
+            enabled=true # comment                        | true, and move the comment to a separate line
+            cluster.port=5701 # comment                   | 5701, and move the comment to a separate line
+            cluster.weight=2 # comment                    | 2, and move the comment to a separate line
+            cluster.join.mode=tcp # comment               | tcp, and move the comment to a separate line
+            cluster.join.members=a:1, b:2 # comment       | a:1, b:2, and move the comment to a separate line
+            cluster.join.kubernetes.service-dns=a # dns   | a, and move the comment to a separate line
+            cluster.labels.zone=a # comment               | a, and move the comment to a separate line
+            shutdown-timeout=60s # comment                | 60s, and move the comment to a separate line
+            max-state-size=1MB # comment                  | 1MB, and move the comment to a separate line
+            children[0].tags=a # comment                  | a, and move the comment to a separate line
+            hubs.prices.shutdown-timeout=60s # comment    | 60s, and move the comment to a separate line
+            hubs.prices.hub-id=feeds # comment            | feeds, and move the comment to a separate line
             shutdown-timeout="60s"                        | 60s without quotes
             """)
     void trailingCommentIsRejected(String line, String reason) throws IOException {
@@ -257,7 +257,7 @@ class StrictBindingTest {
     @ValueSource(strings = { "\"a-long-text\"", "a-long-täxt" })
     void misparsedSecretIsNotShown(String typed) throws IOException {
         properties("cluster.secret=" + typed);
-        assertThat(failureMessage()).contains("processhub.cluster.secret", "expected: only the secret")
+        assertThat(failureMessage()).contains("processhub.cluster.secret", "The secret would be misread")
             .doesNotContain("a-long");
     }
 

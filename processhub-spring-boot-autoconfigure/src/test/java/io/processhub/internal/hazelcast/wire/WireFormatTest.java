@@ -78,11 +78,11 @@ class WireFormatTest {
     void unknownKindIsRejectedWithItsNumber() {
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(RegistryCommand.class, new byte[] { (byte) 199, 1 }))
-            .withMessageContaining("RegistryCommand number 199 is unknown to this version");
+            .withMessageContaining("RegistryCommand: type ID 199 is unknown to this version");
         assertThatExceptionOfType(HazelcastSerializationException.class)
             .isThrownBy(() -> Wire.value(Message.class,
                     Wire.bytes(RegistryCommand.class, RegistryCommand.read(ChildSpec.of("a", "type", null).key()))))
-            .withMessageContaining("Message number");
+            .withMessageContaining("Message: type ID");
     }
 
     @Test
