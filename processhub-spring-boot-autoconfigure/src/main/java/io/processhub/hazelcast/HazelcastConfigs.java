@@ -260,9 +260,9 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.merge.next.run.delay.seconds", seconds(settings.mergeInterval()))
             // When the master (the oldest member) fails, its successor contacts the other
             // members. One of them may need another heartbeat to notice the failure. This
-            // timeout also limits the number of retries, so it must be high: with the retry pause below, ten retries
-			// would end after only 0.25 s, and the surviving members
-            // would split.
+            // timeout also limits the number of retries, so it must be high: with the
+            // retry pause below, ten retries would end after only 0.25 s, and the
+            // surviving members would split.
             .setProperty("hazelcast.mastership.claim.timeout.seconds", "60")
             .setProperty("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "0")
             .setProperty("hazelcast.invocation.retry.pause.millis", "50")
