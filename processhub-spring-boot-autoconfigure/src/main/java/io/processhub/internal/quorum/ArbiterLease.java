@@ -4,14 +4,24 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Tracks how long this member may vote without reaching the arbiter. Its vote, and every
- * lease that the vote confirms, must expire before another member can have seen the
- * arbiter record unchanged for the record's timeout (see {@link IdleRecordDetector}). All
- * times are measured on this member's clock, from when a request was sent.
+ * Tracks how long this member may vote without reaching the arbiter.
+ * <p>
+ * Another member may replace the voters once it has seen the {@link
+ * io.processhub.internal.protocol.ArbiterRecord arbiter's record} stay unchanged for the
+ * record's timeout (see {@link IdleRecordDetector}). This member's vote, and every lease
+ * that the vote confirms, must expire before that can happen. The timeout is normally the
+ * outage time. While an evicted member is expected back, a <em>short timeout</em> of
+ * three lease durations applies instead, so that the evicted member can take over
+ * quickly.
+ * <p>
+ * All times are measured on this member's clock, from when a request was sent.
  */
 final class ArbiterLease {
 
-    /** Percentage of a timeout that is used; the rest allows for a slower clock. */
+    /**
+     * Percentage of a timeout during which this member relies on it. The rest is a margin
+     * in case this member's clock runs slow.
+     */
     private static final int USABLE_PERCENT = 97;
 
     private static final int LEASES_IN_SHORT_TIMEOUT = 3;
@@ -28,8 +38,8 @@ final class ArbiterLease {
     private long lastRead = Long.MAX_VALUE;
 
     /**
-     * Expiry that applies to records after {@link #lastRead}, which must have been
-     * written after that read.
+     * Until when this member may vote under a record whose number is above {@link
+     * #lastRead}. Such a record must have been written after that read.
      */
     private Instant endOfLater = Instant.MIN;
 
@@ -68,16 +78,19 @@ final class ArbiterLease {
         return number <= this.shortUpTo;
     }
 
-    /** Return the lowest record number to which only the outage time applies. */
+    /**
+     * Return the lowest record number for which this member has not promised the short
+     * timeout.
+     */
     long firstNormalRecord() {
         return this.shortUpTo + 1;
     }
 
     /**
-     * Promise the short timeout for all arbiter records up to the given number. Must be
-     * called before the request that announces the promise is sent. The promise cannot be
-     * withdrawn, because a request that has timed out may still be executed. It ends with
-     * the first record above that number.
+     * Promise to stop voting after the short timeout, under all arbiter records up to the
+     * given number. Must be called before the request that announces the promise is sent.
+     * The promise cannot be withdrawn, because a request that has timed out may still be
+     * executed. It ends with the first record above that number.
      * @param current the number of the record under which this member votes
      * @return the timeout to announce
      */
@@ -89,16 +102,19 @@ final class ArbiterLease {
         return this.shortTimeout;
     }
 
-    /** Record that the arbiter has executed this member's confirmation. */
+    /**
+     * Extend the time for which this member may vote, because the arbiter has executed
+     * its request to confirm the record.
+     */
     void confirmed(Instant sentAt) {
         this.end = sentAt.plus(this.normalDuration);
         this.shortEnd = sentAt.plus(this.shortDuration);
     }
 
     /**
-     * Register a read of the arbiter record. The read reveals nothing about the age of
-     * that record, but every later record must have been written after the request was
-     * sent.
+     * Note that this member has read the arbiter record. The read does not show how old
+     * that record is. However, any record that replaces it must be written after the read
+     * request was sent, so its timeout can be counted from then.
      * @param current the number of the latest record that this member knows
      */
     void read(long number, long current, Instant sentAt) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@link Voting} in which an arbiter outside the cluster decides the voter set. A quorum
  * consists of all voters, so each voter knows every grant. This member may vote once it
- * has read the grants from another voter or, if it is the only voter, once all previously
- * confirmed leases have expired. It stops voting before the arbiter can allow another
- * member to replace it.
+ * has read the grants from another voter. If it is the only voter, it waits instead until
+ * all previously confirmed leases have expired. It stops voting before the arbiter can
+ * allow another member to replace it.
  */
 final class ArbiterVoting extends Voting {
 
@@ -28,8 +28,8 @@ final class ArbiterVoting extends Voting {
     private final GrantReader grantReader;
 
     /**
-     * This member's admission term once it has read the grants, otherwise
-     * {@link Term#NONE}.
+     * The {@link Term} in which this member was added as a voter. Remains {@link
+     * Term#NONE} until this member has read the grants.
      */
     private Term established = Term.NONE;
 
@@ -37,8 +37,8 @@ final class ArbiterVoting extends Voting {
 
     /**
      * Create an instance that does not know a voter set yet.
-     * @param onFloorRaised called when the epoch floor is raised, which invalidates
-     * earlier grants
+     * @param onFloorRaised called when a new voter set raises the {@link VoterSet#floor()
+     * lower limit for epochs}, which invalidates the existing grants
      */
     ArbiterVoting(LocalMember member, LeaseTimes times, GrantTable table, ArbiterLease arbiterLease,
             Runnable onFloorRaised) {

@@ -21,11 +21,12 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the voter set through an arbiter outside the cluster. The
- * {@link ArbiterRecord} is replaced by a single compare-and-set, so if two sides of a
- * partition try to evict each other, one succeeds and the other loses its quorum. While
- * all voters can reach each other, the arbiter is contacted only occasionally and may be
- * temporarily unavailable.
+ * Maintains the voter set through an arbiter outside the cluster. The {@link
+ * ArbiterRecord} is replaced by a single compare-and-set. If two sides of a partition try
+ * to evict each other, one therefore succeeds and the other loses its quorum. While all
+ * voters can reach each other, they only occasionally <em>confirm</em> the record, which
+ * updates its timestamp to show that they are alive. The arbiter may then be temporarily
+ * unavailable.
  */
 final class Arbitration implements VoterSetManager {
 
@@ -41,8 +42,10 @@ final class Arbitration implements VoterSetManager {
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * Exceeds the number of epochs that a child can be granted between two replacements
-     * of all voters. Corresponds to one second (see {@link LocalMember#freshEpoch()}).
+     * The minimum amount by which the lower limit for epochs rises when all voters are
+     * replaced. A child cannot use up this many epochs between two such replacements.
+     * Epochs that are derived from the clock grow by this amount in one second (see
+     * {@link LocalMember#freshEpoch()}).
      */
     private static final long EPOCH_GAP = 1 << 20;
 
@@ -69,10 +72,12 @@ final class Arbitration implements VoterSetManager {
     /** The request in flight, or {@code null} if there is none. */
     private @Nullable Request pending;
 
-    /** When this member sent the last confirmation that was executed. */
+    /** When this member sent its last successful request to confirm the record. */
     private @Nullable Instant confirmedAt;
 
-    /** Delay after the last request, or zero if it succeeded. */
+    /**
+     * How long to wait before the next request, or zero if the last request succeeded.
+     */
     private Duration backoff = Duration.ZERO;
 
     /** When this member sent the last request to which the arbiter responded. */
@@ -93,8 +98,8 @@ final class Arbitration implements VoterSetManager {
     /**
      * Create an instance that has not contacted the arbiter yet.
      * @param outage how long connected voters continue without the arbiter
-     * @param highestEpoch supplies an upper bound of the epochs known to have been
-     * granted
+     * @param highestEpoch supplies a value at least as high as every epoch that this
+     * member knows to have been granted
      */
     Arbitration(LocalMember member, LeaseTimes times, Duration outage, ArbiterVoting voting, ArbiterLease arbiterLease,
             Lease lease, GrantTable table, LongSupplier highestEpoch) {
@@ -165,12 +170,13 @@ final class Arbitration implements VoterSetManager {
         }
         long current = present.term().ballot();
         boolean isShort = this.arbiterLease.isShort(current);
-        // A returning member cannot continue alone until it has read the grants.
+        // An evicted member that returns cannot continue alone until it has read the
+        // grants. Retain the short timeout until its first vote shows that it has.
         boolean wantsShort = voters.containsKey(this.member.self())
                 && this.evicted.isAnyExpected(isShort ? withConfirmedVote(voters) : voters.keySet());
-        // Promise the short timeout only if the arbiter has responded recently. While the
-        // database is down a promise cannot be ended, and a brief pause of one member
-        // would stop all children for the rest of the outage.
+        // Promise the short timeout only if the arbiter has responded recently. A promise
+        // cannot be ended while the database is down. A brief pause of one member would
+        // then stop all children for the rest of the outage.
         boolean promise = wantsShort && (isShort || !isOver(this.lastResponseAt, this.times.duration()));
         // Also rewrite the record if the arbiter has lost the latest one.
         if (number < current || !voters.equals(LiveVoterSelector.voters(present)) || (isShort && !wantsShort)) {
@@ -196,9 +202,9 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return whether to confirm the record now. Confirmations are more frequent for a
-     * member without a lease, which may have missed a new record, and for a member that
-     * may soon evict a voter, which needs to know that the arbiter is up.
+     * Return whether to confirm the record now. A member without a lease confirms more
+     * often, because it may have missed a new record. So does a member that may soon
+     * evict a voter, because it needs to know that the arbiter is up.
      */
     private boolean isDue(boolean isShort) {
         if (isShort || this.selector.hasOverdueVoter()) {
@@ -210,15 +216,16 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Act as a member that is not a voter. Normally the voters add such a member. If none
-     * of them responds, they may still be active on another side of a partition, so this
-     * member replaces them only when that is impossible:
+     * Decide whether this member, which is not a voter, replaces the voters. Normally it
+     * waits for the voters to add it. Voters that do not respond may still be active on
+     * another side of a partition. This member therefore replaces them only in the
+     * following cases, which rule that out:
      * <ul>
      * <li>All voters have left.</li>
-     * <li>One voter, without which the others have no quorum, is known not to vote,
-     * because it is certainly down or is this member.</li>
-     * <li>The record has not been confirmed for longer than the voters continue without
-     * the arbiter.</li>
+     * <li>One voter is known not to vote, because it is certainly down or is this member
+     * itself. The others have no quorum without it.</li>
+     * <li>The record has not been confirmed for longer than the voters may continue
+     * without the arbiter.</li>
      * </ul>
      */
     private void actAsNonVoter() {
@@ -257,8 +264,8 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return whether it is this member's turn to act. Members wait one lease for each
-     * older member, so that the oldest acts first.
+     * Return whether it is this member's turn to replace the voters. A member waits one
+     * lease duration for each older member, so that the oldest acts first.
      */
     private boolean isTurn() {
         List<MemberId> staying = this.member.membership().staying().stream().map(Member::id).toList();
@@ -282,10 +289,10 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return whether a voter is certainly down: this member runs at its address on the
-     * same machine, and the record has not changed since this member first read it. Only
-     * this member counts as proof, because a disconnected member may still see another
-     * member that has since been replaced.
+     * Return whether a voter is certainly down. That is the case if this member runs at
+     * the voter's address on the same machine, and the record has not changed since this
+     * member first read it. The addresses of other members prove nothing: while this
+     * member is disconnected, it may still list a member that has since been replaced.
      */
     private boolean hasDeadVoter(ArbiterRecord last) {
         return !this.idle.hasChanged() && this.selector.hasPredecessor(last.voterSet());
@@ -303,8 +310,9 @@ final class Arbitration implements VoterSetManager {
 
     /**
      * Return the number for the next record. It is based on the clock so that two sides
-     * do not use the same number after the arbiter has lost its last record. Otherwise,
-     * the earlier side would not notice that it had been replaced.
+     * of a partition do not use the same number after the arbiter has lost its last
+     * record. Otherwise, the side that used the number first would not notice that it had
+     * been replaced.
      */
     private long numberAfter(long number) {
         long least = Math.max(this.member.freshEpoch(), this.arbiterLease.firstNormalRecord());
@@ -312,16 +320,16 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return the epoch floor for a voter set that replaces all voters, or 0 if no epoch
-     * can have been granted. A floor is needed because every member that knew the granted
-     * epochs may be down.
+     * Return the value that all new epochs must exceed when all voters are replaced, or 0
+     * if no epoch can have been granted yet. This limit is needed because every member
+     * that knew the granted epochs may be down.
      */
     private long floor(@Nullable ArbiterRecord last) {
         if (last == null) {
             return (this.voting.voterSet() == null) ? 0 : this.member.freshEpoch();
         }
-        // The previous floor is ahead of both clocks if the arbiter's clock has since
-        // stepped back.
+        // Do not rely on the clocks alone. If the arbiter's clock was set back, the
+        // previous limit is ahead of both that clock and this member's.
         return Math.max(this.highestEpoch.getAsLong(),
                 Math.max(last.voterSet().floor() + EPOCH_GAP, LocalMember.epochAt(last.readAt())));
     }
@@ -347,7 +355,10 @@ final class Arbitration implements VoterSetManager {
         return this.member.now().isBefore(this.nextRequestAt);
     }
 
-    /** Delay the next request: by a quarter of a lease at first, by one lease at most. */
+    /**
+     * Delay the next request. The delay starts at a quarter of the lease duration and
+     * doubles up to one lease duration.
+     */
     private void backOff() {
         Duration doubled = this.backoff.isZero() ? this.times.interval() : this.backoff.multipliedBy(2);
         this.backoff = (doubled.compareTo(this.times.duration()) < 0) ? doubled : this.times.duration();
@@ -447,9 +458,9 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return the request to send to the arbiter after this member has stopped all its
-     * children. The request empties the voter set. There is no request if other members
-     * remain, because they remove this member.
+     * Return the request that empties the arbiter's voter set, to be sent after this
+     * member has stopped all its children. Return no request if other members remain,
+     * because they remove this member from the voter set.
      */
     List<Effect> shutdownEffects() {
         ArbiterRecord last = this.lastRecord;

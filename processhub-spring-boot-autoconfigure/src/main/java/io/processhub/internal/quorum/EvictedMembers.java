@@ -12,14 +12,15 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 
 /**
- * Tracks former voters that may only be paused or disconnected, and so could continue if
- * the remaining voters died. A wrong guess costs availability, never safety.
+ * Estimates whether an evicted voter will return. A voter that was only paused or
+ * disconnected could take over if the remaining voters died. A wrong estimate can leave
+ * children stopped for longer, but never makes a child run twice.
  */
 final class EvictedMembers {
 
     /**
-     * Number of leases for which an evicted member is expected back if several voters
-     * remain.
+     * Number of lease durations for which an evicted member is expected back if several
+     * voters remain.
      */
     private static final int EXPECTED_LEASES = 10;
 
@@ -43,8 +44,8 @@ final class EvictedMembers {
     void update(Collection<MemberId> voters) {
         Instant now = this.member.now();
         MembershipView directory = this.member.membership();
-        // Include the previous voters, so that an eviction counts from when it is
-        // noticed.
+        // Update the previous voters too, so that the time since an eviction is measured
+        // from when this member noticed the eviction.
         this.previousVoters.forEach((voter) -> this.lastVoted.put(voter, now));
         voters.forEach((voter) -> this.lastVoted.put(voter, now));
         this.previousVoters = List.copyOf(voters);
@@ -55,8 +56,8 @@ final class EvictedMembers {
 
     /**
      * Return whether a former voter that is not among the given voters is expected back.
-     * A single voter expects it for longer, because one more failure would stop all
-     * children.
+     * If only one voter remains, the former voter is expected for longer, because one
+     * more failure would stop all children.
      */
     boolean isAnyExpected(Collection<MemberId> voters) {
         Duration window = (voters.size() == 1) ? this.outage : this.times.duration().multipliedBy(EXPECTED_LEASES);
@@ -68,8 +69,9 @@ final class EvictedMembers {
     }
 
     /**
-     * Return whether a former voter has probably crashed. The cluster removes a member
-     * whose connections close much sooner than a member that is merely silent.
+     * Return whether a former voter has probably crashed, which is assumed if the cluster
+     * removed it before or soon after its eviction. The connections of a crashed member
+     * close, so the cluster removes it much sooner than a member that is merely silent.
      */
     private boolean hasCrashed(MemberId former, Instant evictedAt) {
         MembershipView directory = this.member.membership();

@@ -6,12 +6,15 @@ import io.processhub.ChildKey;
 public interface GrantConsumer {
 
     /**
-     * Return whether a child needs its grant, because it is on this member under that
-     * grant or is about to be.
+     * Return whether a child needs its grant, because it runs on this member under that
+     * grant or is about to.
      */
     boolean needs(ChildKey key);
 
-    /** Record that the voters may reserve a child for another member from now on. */
+    /**
+     * Record that this member is requesting a child's grant for another member. From now
+     * on, the voters may reserve the child for that member.
+     */
     void offered(ChildKey key);
 
 }

@@ -6,10 +6,11 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A voter's record of the grant of one child. An entry is tentative until its holder
- * reports that a quorum has granted the child, which makes it {@link #firm}. A tentative
- * entry links to the entry that it replaced ({@link #before}), which is restored if the
- * request is withdrawn.
+ * A voter's record of the grant of one child. The <em>holder</em> is the member for which
+ * the child is reserved. An entry is tentative until the holder reports that a quorum has
+ * granted the child, which makes the entry {@link #firm}. A tentative entry links to the
+ * entry that it replaced ({@link #before}). That entry is restored if the request is
+ * withdrawn.
  */
 final class GrantEntry {
 
@@ -43,9 +44,8 @@ final class GrantEntry {
     }
 
     /**
-     * Return the entry that the holder has confirmed: this entry or, while this one is
-     * tentative, an earlier entry of the same holder. Return {@code null} if there is
-     * none.
+     * Return the entry that the holder has confirmed, or {@code null} if there is none.
+     * While this entry is tentative, that can be a replaced entry of the same holder.
      */
     @Nullable GrantEntry held() {
         GrantEntry entry = this;
@@ -85,8 +85,8 @@ final class GrantEntry {
     }
 
     /**
-     * Release a member's grant, including in the entries that would be restored if a
-     * later grant were withdrawn.
+     * Release a member's grant in this entry and in the entries that it replaced, so that
+     * a withdrawal cannot restore the grant.
      */
     void free(MemberId member) {
         for (GrantEntry entry = this; entry != null; entry = entry.before) {

@@ -31,7 +31,7 @@ final class GrantReader {
 
     private final Map<MemberId, Set<Integer>> partsRead = new HashMap<>();
 
-    /** The knowledge that each voter reported in its response, by address. */
+    /** How much each voter reported to know about past grants, by the voter's address. */
     private final Map<String, Knowledge> sources = new HashMap<>();
 
     /**
@@ -67,9 +67,11 @@ final class GrantReader {
     }
 
     /**
-     * Merge a voter's grants into the table. A voter that is still in an earlier voter
-     * set may grant more under that set, so it does not count as read.
-     * @return {@code false} if the response belongs to an earlier request
+     * Merge a voter's grants into the table. If the voter still uses an older voter set
+     * than this member, it may grant more children under that set. It therefore does not
+     * count as read yet.
+     * @return {@code false} if the response belongs to a request from before the last
+     * {@link #restart()}
      */
     boolean receive(VotingMessage.TableResponse answer) {
         if (answer.number() != this.number) {
@@ -94,8 +96,8 @@ final class GrantReader {
     }
 
     /**
-     * Return the number of voters in the given set that have responded with at least the
-     * given knowledge.
+     * Return the number of voters in the given set that have responded and reported at
+     * least the given {@link Knowledge} level.
      */
     int count(VoterSet voterSet, Knowledge least) {
         return (int) voterSet.voters()
@@ -116,10 +118,11 @@ final class GrantReader {
     }
 
     /**
-     * Return whether enough voters have responded with at least the given knowledge that
-     * one of them took part in every past decision. A newly added voter needs a majority,
-     * counting itself. A restarted voter needs enough voters to include one of those that
-     * granted a child together with its predecessor at this address.
+     * Return whether so many voters have responded that at least one of them took part in
+     * each past decision. Only voters with at least the given {@link Knowledge} level
+     * count. If this member was newly added, they must form a majority together with it.
+     * If this member has restarted, they must overlap with every quorum in which it voted
+     * before the restart.
      */
     boolean hasRead(VoterSet voterSet, VotingMessage.Knowledge least) {
         int needed = voterSet.hasAdmitted(this.member.self()) ? voterSet.majority() - 1 : voterSet.blocking();
@@ -127,10 +130,10 @@ final class GrantReader {
     }
 
     /**
-     * Return whether it is impossible that a later voter set was chosen without any
-     * connected member knowing. That is the case if all voters are present, or if so many
-     * of them remember what they accepted that the rest, including restarted voters, are
-     * not a majority.
+     * Return whether the voters that have not responded cannot have chosen a newer voter
+     * set on their own. That is the case if all voters have responded. It is also the
+     * case if so many of those that responded remember what they accepted that the rest,
+     * including restarted voters, are not a majority.
      */
     boolean isRestHarmless(VoterSet voterSet) {
         int answered = count(voterSet, VotingMessage.Knowledge.NONE) + (voterSet.hasVoter(this.member.self()) ? 1 : 0);

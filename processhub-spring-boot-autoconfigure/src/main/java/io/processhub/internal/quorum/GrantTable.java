@@ -17,10 +17,11 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants of one voter: for each child, its current or last holder and the epoch. A
+ * The grants that one voter has made. For each child, the table records the epoch and the
+ * <em>holder</em>, which is the member for which the child is or was last reserved. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
- * to other members once it has been silent for longer than
- * {@link LeaseTimes#reservationTimeout()}, but never earlier.
+ * to other members once it has been silent for longer than {@link
+ * LeaseTimes#reservationTimeout()}, but never earlier.
  */
 public final class GrantTable {
 
@@ -126,8 +127,8 @@ public final class GrantTable {
     }
 
     /**
-     * Undo tentative grants that the requester has not used and never will. Grants made
-     * for a later request are not affected.
+     * Undo the unconfirmed grants of a request whose sender has not used them and never
+     * will. Grants made for a more recent request of the sender are not affected.
      */
     void withdraw(VotingMessage.GrantWithdrawal withdrawal) {
         Holder asker = holder(withdrawal.requester());
@@ -150,7 +151,7 @@ public final class GrantTable {
     /**
      * Renew a member's reservations and record the children that it holds.
      * @return the children that are reserved for another member, or {@code null} if the
-     * request is based on a version that this voter does not have
+     * request lists only the changes since a version that this voter has not received
      */
     @Nullable Map<ChildKey, Long> renew(VotingMessage.LeaseRequest request, Instant now) {
         Holder holder = holder(request.holder());
@@ -198,7 +199,8 @@ public final class GrantTable {
 
     /**
      * Record that a member holds a child or, if the epoch is 0, has released it.
-     * @return {@code false} if this voter contests that the member holds the child
+     * @return {@code false} if this voter does not accept the member as the child's
+     * holder
      */
     private boolean register(MemberId holder, ChildKey key, long epoch, Instant now) {
         GrantEntry entry = this.entries.get(key);
@@ -234,8 +236,8 @@ public final class GrantTable {
             if (request.changes().containsKey(key)) {
                 return;
             }
-            // Retain a tentative grant, but release the confirmed grant that it would
-            // replace.
+            // The request does not list this child, so release the member's confirmed
+            // grant. Retain a grant that the member has requested but not confirmed yet.
             GrantEntry released = asked ? entry.held() : entry;
             if (released != null) {
                 released.free(request.holder());
@@ -250,8 +252,8 @@ public final class GrantTable {
     }
 
     /**
-     * Raise the epoch floor, so that nothing is confirmed or granted at or below the
-     * given epoch. Used when earlier grants are not known for certain.
+     * Stop confirming and granting epochs up to and including the given one. Used when it
+     * is not certain which of those epochs were already granted.
      */
     void raiseFloor(long epoch) {
         this.floor = Math.max(this.floor, epoch);
@@ -273,8 +275,8 @@ public final class GrantTable {
     }
 
     /**
-     * Return all grants for a new voter to read, including those that a withdrawal would
-     * restore.
+     * Return all grants for a new voter to read. Includes replaced grants that would be
+     * restored if the request that replaced them were withdrawn.
      */
     List<VotingMessage.Grant> all() {
         List<VotingMessage.Grant> all = new ArrayList<>(this.entries.size());
@@ -324,7 +326,10 @@ public final class GrantTable {
             .removeIf((holder) -> !needed.contains(holder.getKey()) && holder.getValue().renewedAt.isBefore(before));
     }
 
-    /** A released entity needs no entry, because its store rejects an outdated epoch. */
+    /**
+     * Return whether this is the released entry of an entity. Such an entry can be purged
+     * at once, because the entity's state store rejects outdated epochs itself.
+     */
     private static boolean isPassivated(ChildKey key, GrantEntry entry) {
         return entry.free && entry.before == null && EntityKeys.isEntity(key);
     }

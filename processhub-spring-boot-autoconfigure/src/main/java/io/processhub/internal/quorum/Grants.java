@@ -27,8 +27,8 @@ import io.processhub.internal.protocol.VotingMessage;
 public final class Grants {
 
     /**
-     * Offset between the retries of competing members. Longer than a request's round
-     * trip.
+     * The difference between the retry delays of members that compete for a child. Longer
+     * than a request's round trip, so that their retries do not collide.
      */
     private static final Duration RETRY_OFFSET = Duration.ofMillis(50);
 
@@ -57,7 +57,10 @@ public final class Grants {
 
     private final Map<ChildKey, Handed> handed = new HashMap<>();
 
-    /** Children whose grants were looked up in the current loop iteration. */
+    /**
+     * Children whose grants were looked up in the current iteration of the event loop.
+     * Their grants are not released at the end of the iteration.
+     */
     private final Set<ChildKey> used = new HashSet<>();
 
     Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantConsumer children) {
@@ -126,7 +129,7 @@ public final class Grants {
     }
 
     /**
-     * Return whether this member holds a child's grant under an epoch later than the
+     * Return whether this member holds a child's grant under an epoch greater than the
      * given one.
      */
     public boolean isAhead(ChildKey key, long epoch) {
@@ -177,7 +180,7 @@ public final class Grants {
                 && !this.member.now().isBefore(this.notBefore.getOrDefault(key, Instant.MIN));
     }
 
-    /** Release the grants of those given children that no longer need them. */
+    /** Release the grant of each given child that no longer needs it. */
     public void releaseUnused(List<ChildKey> settled) {
         if (!this.voting.isRequired()) {
             return;
@@ -194,7 +197,9 @@ public final class Grants {
         this.used.clear();
     }
 
-    /** Send the requests that were collected in the current loop iteration. */
+    /**
+     * Send the requests that were collected in the current iteration of the event loop.
+     */
     void flush() {
         expireOutdatedRequests();
         send(this.member.self(), this.toRequest);
@@ -204,8 +209,9 @@ public final class Grants {
     }
 
     /**
-     * Under an arbiter, expire the requests of an earlier voter set so that they are
-     * retried. All voters must respond, and one of the recipients may have been evicted.
+     * Expire the requests that were sent to a previous voter set, so that they are
+     * retried. Applies only with an arbiter, where all voters must respond and one of the
+     * recipients may have been evicted.
      */
     private void expireOutdatedRequests() {
         Term present = this.voting.term();
@@ -305,9 +311,9 @@ public final class Grants {
     }
 
     /**
-     * Return the retry delay after a split vote. The voters received the requests of two
-     * members in different orders, so each member uses a different delay to avoid another
-     * collision.
+     * Return the retry delay after the voters were divided between two members that
+     * requested the same child. The voters received the requests in different orders, so
+     * each member uses a different delay to avoid another collision.
      */
     private Duration splitVoteDelay() {
         List<MemberId> members = this.member.membership().members().stream().map(Member::id).toList();

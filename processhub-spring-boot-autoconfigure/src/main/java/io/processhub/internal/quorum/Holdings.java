@@ -14,8 +14,8 @@ import io.processhub.ChildKey;
 final class Holdings {
 
     /**
-     * Maximum size of the change log. Voters that are further behind receive all
-     * children.
+     * Maximum size of the change log. A voter that has missed more changes receives the
+     * full list of children.
      */
     private static final int MAX_CHANGES = 50_000;
 

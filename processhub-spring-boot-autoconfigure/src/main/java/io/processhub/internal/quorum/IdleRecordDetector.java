@@ -7,9 +7,9 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long the {@link ArbiterRecord} has not been confirmed. The record's
+ * Measures for how long no voter has confirmed the {@link ArbiterRecord}. The record's
  * timestamp is only compared with its previous value, and time is measured on this
- * member's clock, so a step of the arbiter's clock has no effect.
+ * member's clock. Adjusting the arbiter's clock therefore has no effect.
  */
 final class IdleRecordDetector {
 
@@ -43,9 +43,9 @@ final class IdleRecordDetector {
     }
 
     /**
-     * Return the record's age at the first read, as the smaller of the ages by this
-     * member's clock and by the arbiter's. This saves a member that starts long after all
-     * others died from waiting for the whole outage time again.
+     * Return the record's age at the first read. The age is computed with this member's
+     * clock and with the arbiter's, and the smaller result is used. A member that starts
+     * long after all others died then need not wait for the whole outage time again.
      */
     private static Duration age(ArbiterRecord arbiterRecord, Instant sentAt) {
         Instant earlier = sentAt.isBefore(arbiterRecord.readAt()) ? sentAt : arbiterRecord.readAt();

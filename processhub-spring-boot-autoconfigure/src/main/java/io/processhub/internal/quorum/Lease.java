@@ -40,7 +40,10 @@ public final class Lease {
 
     private final LinkedHashMap<Long, Round> rounds = new LinkedHashMap<>();
 
-    /** Children that the last round did not confirm, and when their leases expire. */
+    /**
+     * Children that the last renewal excluded because too many voters reserve them for
+     * another member, with the time at which each child's lease expires.
+     */
     private final Map<ChildKey, Instant> limits = new LinkedHashMap<>();
 
     private long covered;
@@ -74,17 +77,17 @@ public final class Lease {
 
     /**
      * Return whether a majority of the given voter set knows the grants made under
-     * earlier sets. Otherwise, a grant might be known to only one voter and be lost with
-     * it.
+     * previous voter sets. Until then, a grant might be known to only one voter and be
+     * lost with it.
      */
     public boolean isInformed(VoterSet voterSet) {
         return informed(voterSet, voterSet) >= voterSet.majority();
     }
 
     /**
-     * Return whether enough of the voters that remain in {@code next} also know the
-     * earlier grants. A leaving voter must not be removed while connected voters still
-     * need to read its grants.
+     * Return whether enough of the voters that remain in {@code next} know the grants
+     * made under previous voter sets. A leaving voter must not be removed while connected
+     * voters still need to read its grants.
      */
     boolean isInformedWithout(VoterSet voterSet, VoterSet next) {
         long here = this.voting.voters().stream().filter((voter) -> next.hasVoter(voter.id())).count();
@@ -126,8 +129,8 @@ public final class Lease {
     }
 
     /**
-     * Return whether a voter has confirmed a lease request since the given admission
-     * term.
+     * Return whether a voter has confirmed a lease request in the given {@link Term} or a
+     * later one.
      */
     boolean hasConfirmed(MemberId voter, Term letIn) {
         Peer peer = this.peers.get(voter);
@@ -178,10 +181,9 @@ public final class Lease {
     }
 
     /**
-     * Release all grants if the lease has expired. Other members may have held the
-     * children under later epochs in the meantime, and knowledge of those epochs may have
-     * been lost with them. Running children must therefore not resume when the lease is
-     * renewed.
+     * Release all grants if the lease has expired, so that running children do not resume
+     * when it is renewed. Other members may have run the children under higher epochs in
+     * the meantime, and every member that knew of those epochs may be down.
      */
     void releaseOutdated() {
         if (isValid()) {
@@ -193,7 +195,7 @@ public final class Lease {
         });
     }
 
-    /** Request a renewal at the end of the current loop iteration. */
+    /** Request a renewal at the end of the current iteration of the event loop. */
     public void renewSoon() {
         this.urgent = true;
     }
@@ -209,8 +211,9 @@ public final class Lease {
      * immediate retry per period.
      */
     void renewPeriodically() {
-        // Retain peers that responded recently: after a cluster merge, members are
-        // missing from the view until they have introduced themselves again.
+        // Retain voters that responded recently, even if they are not listed as members.
+        // When the sides of a partition merge, members are unlisted until they have sent
+        // a new hello message.
         Instant lately = this.member.now().minus(this.times.duration());
         this.peers.entrySet()
             .removeIf((peer) -> !this.member.membership().isPresent(peer.getKey())
@@ -296,18 +299,19 @@ public final class Lease {
     }
 
     /**
-     * Return the lease expiry that a round establishes. It is measured from when the
-     * request was sent, because the delay of the responses is unknown. The duration never
-     * exceeds the time that any confirming voter waits before it grants a child to
-     * another member.
+     * Return when the lease expires, given the votes for one request. The time is
+     * measured from when the request was sent, because the delay of the responses is
+     * unknown. The duration never exceeds the time that any confirming voter waits before
+     * it grants a child to another member.
      */
     private Instant endOf(Round round) {
         return round.sentAt().plus(shortest(round.votes().values().stream()));
     }
 
     /**
-     * Return the shortest of this member's lease duration, those of the connected voters,
-     * and the given ones. They differ during a rolling change of the setting.
+     * Return the shortest lease duration among this member's own, the connected voters'
+     * and the given ones. The durations differ while a rolling deployment changes the
+     * setting.
      */
     private Duration shortest(Stream<Duration> others) {
         Stream<Duration> voters = this.voting.voters()
@@ -324,8 +328,8 @@ public final class Lease {
     }
 
     /**
-     * Exclude from the renewal the children that too many voters contest, and include
-     * again those that are no longer contested.
+     * Exclude from the renewal each child that too many voters reserve for another
+     * member. Include a child again when that is no longer the case.
      */
     private void limit(Round round, int spare, Instant before) {
         round.contested().forEach((key, votes) -> {

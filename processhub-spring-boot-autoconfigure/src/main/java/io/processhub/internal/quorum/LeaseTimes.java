@@ -15,8 +15,9 @@ public record LeaseTimes(Duration duration) {
     public static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
     /**
-     * Return how long a voter reserves the children of a silent holder: the lease
-     * duration, plus 3% for clock drift and a small safety margin.
+     * Return how long a voter reserves children for a member that has stopped renewing
+     * its lease. This is the lease duration, plus 3% for clock drift and a small safety
+     * margin.
      */
     public Duration reservationTimeout() {
         return percent(103).plusMillis(20);
@@ -33,17 +34,17 @@ public record LeaseTimes(Duration duration) {
     }
 
     /**
-     * Return how long a member that was not paused waits after its lease has expired
-     * before it stops its children.
+     * Return how long a member waits before it stops its children once its lease has
+     * expired. After a pause of the member, {@link #resumeGrace()} applies.
      */
     Duration grace() {
         return percent(15);
     }
 
     /**
-     * Return how long a member has to renew its lease after a pause before it stops its
-     * children, which are inactive in the meantime. Allows for two renewal rounds, in
-     * case the first is slow.
+     * Return how long a member has to renew its lease after a pause. Its children are
+     * inactive during that time, and are stopped if the renewal fails. Allows for two
+     * renewal requests, in case the first is slow.
      */
     Duration resumeGrace() {
         return percent(50);

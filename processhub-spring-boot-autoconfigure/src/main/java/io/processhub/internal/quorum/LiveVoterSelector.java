@@ -20,38 +20,42 @@ import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 
 /**
- * Selects the next voter set under an arbiter: the members that are present and respond.
- * A silent voter is evicted late enough that a pause shorter than a lease is tolerated,
- * and early enough that the others need not stop their children ({@link QuorumStatus}). A
- * side with fewer voters than the other asks later, so that it loses if both can reach
- * the arbiter.
+ * Selects the next voter set when an arbiter is used: the members that are connected and
+ * respond. A silent voter is evicted late enough to tolerate a pause shorter than the
+ * lease duration. It is evicted early enough that the others need not stop their children
+ * ({@link QuorumStatus}). In a partition, the side with fewer voters waits longer before
+ * it calls the arbiter, so that it loses if both sides can reach the arbiter.
  */
 final class LiveVoterSelector {
 
     /**
-     * Percentage of a lease after which a silent voter is evicted. The side with fewer
-     * voters uses {@link #MINORITY_EVICTION_PERCENT} instead. The two differ by more than
-     * the renewal interval, because one side may have received its last response that
-     * much later than the other.
+     * How long a voter may be silent before it is evicted, as a percentage of the lease
+     * duration. The smaller side of a partition uses {@link #MINORITY_EVICTION_PERCENT}
+     * instead. The two differ by more than the renewal interval, because one side may
+     * have received its last response that much later than the other.
      */
     private static final int EVICTION_PERCENT = 130;
 
     private static final int MINORITY_EVICTION_PERCENT = 160;
 
-    /** Percentage of a lease after which a voter has missed two lease requests. */
+    /**
+     * How long a voter takes to miss two lease requests, as a percentage of the lease
+     * duration.
+     */
     private static final int OVERDUE = 65;
 
     /**
-     * Percentage of a lease within which a voter must have responded to count as being on
-     * this side of a partition. It is more than the renewal interval, and less than the
-     * remainder of {@link #EVICTION_PERCENT}. Links do not all fail at the same moment,
-     * so some voters on the other side may respond one more time.
+     * How recently a voter must have responded to count as being on this side of a
+     * partition, as a percentage of the lease duration. Links do not all fail at the same
+     * moment, so some voters on the other side may respond one more time. The value is
+     * therefore more than the renewal interval, but less than {@link #EVICTION_PERCENT}
+     * minus that interval.
      */
     private static final int RECENT_PERCENT = 35;
 
     /**
-     * Number of leases before a member is added again if it was evicted without ever
-     * having confirmed a lease.
+     * Number of lease durations before a member is added again if it was evicted without
+     * ever having confirmed a lease.
      */
     private static final int PROBATION = 10;
 
@@ -76,8 +80,8 @@ final class LiveVoterSelector {
     private final Map<MemberId, Instant> notBefore = new HashMap<>();
 
     /**
-     * How late recent checks ran, by the time of the check. A delay means that this
-     * member was paused.
+     * How far each recent periodic check ran behind schedule, by the time of the check.
+     * Such a delay means that this member was paused.
      */
     private final NavigableMap<Instant, Duration> delays = new TreeMap<>();
 
@@ -124,8 +128,8 @@ final class LiveVoterSelector {
     }
 
     /**
-     * Return the members that should vote, each with its admission term. New voters get
-     * the term {@code next}.
+     * Return the members that should vote, each with the {@link Term} in which it was
+     * added. New voters get the term {@code next}.
      */
     SequencedMap<MemberId, Term> next(VoterSet present, Term next) {
         SequencedMap<MemberId, Term> voters = voters(present);
@@ -210,9 +214,10 @@ final class LiveVoterSelector {
     }
 
     /**
-     * Return whether a voter has responded since the last member left the cluster. An
-     * isolated member loses the other members one at a time. It must not count those that
-     * it has not lost yet as its own side and evict the first one.
+     * Return whether a voter has responded since the most recent departure of a member
+     * from the cluster. An isolated member loses the other members one at a time. Without
+     * this check, it would count those that it has not lost yet as its own side, and
+     * would evict the first one that it lost.
      */
     private boolean hasRespondedSinceDeparture(MemberId voter) {
         return voter.equals(this.member.self())
@@ -227,7 +232,10 @@ final class LiveVoterSelector {
             .anyMatch((voter) -> hasLeft(voter) || isSilent(voter, EVICTION_PERCENT));
     }
 
-    /** Return whether a voter is late, so that it may have to be evicted soon. */
+    /**
+     * Return whether a voter has missed two lease requests, so that it may have to be
+     * evicted soon.
+     */
     boolean hasOverdueVoter() {
         VoterSet present = this.voting.voterSet();
         return present != null && voters(present).keySet().stream().anyMatch((voter) -> isSilent(voter, OVERDUE));
@@ -246,13 +254,14 @@ final class LiveVoterSelector {
 
     private Instant timesOutAt(MemberId voter, int percent) {
         Instant lastSeen = later(this.lease.lastResponse(voter), this.awakeSince);
-        // After the voter set changes, the smaller side restarts its timeout. The larger
-        // side must not, or its lease would expire before it has evicted the remaining
-        // voters.
+        // After the voter set changes, the smaller side of a partition restarts this
+        // timeout. The larger side must not, or its lease would expire before it has
+        // evicted the remaining voters.
         Instant ruled = this.voting.adoptedAt();
         boolean restart = lastSeen.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
         Instant since = restart ? ruled : lastSeen;
-        // While this member was paused, it neither sent requests nor read responses.
+        // Extend the timeout by this member's own pauses, during which it neither sent
+        // requests nor read responses.
         Duration paused = this.delays.tailMap(since, false).values().stream().reduce(Duration.ZERO, Duration::plus);
         return since.plus(this.times.percent(percent)).plus(paused);
     }
@@ -295,8 +304,8 @@ final class LiveVoterSelector {
 
     /**
      * Return the non-voters that have requested a lease recently and so are certainly
-     * reachable. The request must also be newer than the current voter set, which may
-     * have just evicted a member whose last request still arrived here.
+     * reachable. Requests from before the last change of the voter set do not count,
+     * because that change may have just evicted their sender.
      */
     private List<MemberId> joiningMembers(VoterSet present) {
         Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());

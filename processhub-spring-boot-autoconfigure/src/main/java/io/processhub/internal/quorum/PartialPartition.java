@@ -10,10 +10,11 @@ import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * Handles a partial partition, in which a member can reach the oldest node but too few
- * voters. The member is still in the cluster, so its children are not taken over, but it
- * has no quorum to run them. It therefore requests the oldest node to remove it from the
- * cluster. A member that has a quorum stays, even if it cannot reach some members.
+ * Handles a partial network partition, in which a member can reach the oldest node but
+ * too few voters. The member is still in the cluster, so its children are not taken over,
+ * but it has no quorum to run them. It therefore sends the oldest node a request to be
+ * removed from the cluster. A member that has a quorum stays, even if it cannot reach
+ * some members.
  */
 final class PartialPartition {
 
@@ -24,7 +25,7 @@ final class PartialPartition {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /**
-     * The timeout that applies after nodes have joined or left, while they are still
+     * Replaces {@link #TIMEOUT} after nodes have joined or left, while they are still
      * discovering each other.
      */
     private static final Duration INITIAL_TIMEOUT = MembershipView.SILENCE;
@@ -56,7 +57,8 @@ final class PartialPartition {
     void check() {
         List<String> others = this.member.membership().otherNodes();
         boolean missing = this.quorums.isMissing();
-        // After a pause, missing responses do not indicate a partition.
+        // Restart the timeout if this member was paused, because missing responses then
+        // do not indicate a partition.
         boolean slept = isOver(this.lastCheck, TIMEOUT.dividedBy(2));
         this.lastCheck = this.member.now();
         if (slept || !others.equals(this.nodes)) {

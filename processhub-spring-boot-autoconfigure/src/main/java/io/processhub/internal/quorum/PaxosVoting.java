@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@link Voting} in which the voters agree on the voter set among themselves. This member
- * may vote only after it has read the grants of the other voters, and after all leases
- * have expired that a predecessor (an earlier member at the same address) may have
- * confirmed.
+ * may vote only after it has read the grants of the other voters. It must also wait for
+ * the expiry of all leases that a <em>predecessor</em> may have confirmed. A predecessor
+ * is a member that ran at the same address before this one, typically before a restart.
  */
 final class PaxosVoting extends Voting {
 
@@ -33,37 +33,40 @@ final class PaxosVoting extends Voting {
     private Term promised = Term.NONE;
 
     /**
-     * This member's admission term once it has read the grants, otherwise
-     * {@link Term#NONE}.
+     * The {@link Term} in which this member's address was added as a voter. Remains
+     * {@link Term#NONE} until this member has read the grants.
      */
     private Term established = Term.NONE;
 
     /**
-     * The admission term of a predecessor, once this member has learned what that
-     * predecessor accepted.
+     * The {@link Term} in which a previous member at this address was added as a voter.
+     * Set once this member has learned which voter sets that member accepted.
      */
     private Term remembered = Term.NONE;
 
     /**
-     * The known voter sets in which a predecessor voted. Any of them may be the last one
-     * that was chosen.
+     * The known voter sets in which a previous member at this address voted. Any of them
+     * may be the last one that was chosen, so the voters of each must be read.
      */
     private final List<VoterSet> unread = new ArrayList<>();
 
-    /** When this member joined. Any predecessor was down by then. */
+    /** When this member joined. Any previous member at this address was down by then. */
     private Instant joinedAt = Instant.MAX;
 
     private Instant predecessorDownAt = Instant.MAX;
 
-    /** The admission term of this address when this member started to read the grants. */
+    /**
+     * The {@link Term} in which this address was added as a voter, as known when this
+     * member started to read the grants.
+     */
     private Term learningSince = Term.NONE;
 
     private final GrantReader grantReader;
 
     /**
      * Whether this voter knows every grant made before the current voter set. Becomes
-     * {@code false} when a voter is removed, because that voter may have been the only
-     * one that a past quorum shares with the voters being relied on now.
+     * {@code false} when a voter is removed, because a current quorum may then include
+     * none of the voters that made a past grant.
      */
     private boolean informed = true;
 
@@ -73,10 +76,10 @@ final class PaxosVoting extends Voting {
     /**
      * Create an instance that does not know a voter set yet.
      * @param required whether running children requires a quorum
-     * @param highestEpoch supplies an upper bound of the epochs known to have been
-     * granted
-     * @param onFloorRaised called when the epoch floor is raised, which invalidates
-     * earlier grants
+     * @param highestEpoch supplies a value at least as high as every epoch that this
+     * member knows to have been granted
+     * @param onFloorRaised called when a new voter set raises the {@link VoterSet#floor()
+     * lower limit for epochs}, which invalidates the existing grants
      */
     PaxosVoting(LocalMember member, LeaseTimes times, GrantTable table, boolean required, LongSupplier highestEpoch,
             Runnable onFloorRaised) {
@@ -94,9 +97,9 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Return whether this member knows a later voter set, or has promised to reject any
-     * as old as the given term. The requester must be informed, or this member would be
-     * excluded from voting indefinitely.
+     * Return whether a request's term is outdated, because this member knows a newer
+     * voter set or has promised to reject any set that old. This member must then send
+     * its status to the requester, or it would be excluded from voting indefinitely.
      */
     @Override
     boolean isBeyond(Term asked) {
@@ -131,8 +134,9 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Promise to reject all proposals with an older ballot.
-     * @param latest the voter set that the proposer intends to succeed, or {@code null}
+     * Give the Paxos promise: reject all proposals whose ballot is lower than the given
+     * one.
+     * @param latest the voter set that the proposer intends to replace, or {@code null}
      * if it intends to create the initial one
      * @return whether the promise was given
      */
@@ -146,8 +150,8 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Adopt a later voter set unless a promise forbids it, and return whether it was
-     * adopted.
+     * Adopt a voter set if it is newer than the current one and no Paxos promise forbids
+     * it. Return whether it was adopted.
      */
     @Override
     boolean adopt(@Nullable VoterSet later, boolean forced) {
@@ -161,8 +165,8 @@ final class PaxosVoting extends Voting {
         boolean founded = earlier == null && this.promised.equals(later.term());
         follow(later);
         this.promised = this.promised.isAfter(later.term().first()) ? this.promised : later.term().first();
-        // If this member itself was added, the voters knew that it has no earlier state
-        // to recover.
+        // There is nothing to recover if this very member was added, rather than a
+        // previous member at its address: the voters knew that it has no earlier state.
         if (forced || later.hasAdmitted(this.member.self())) {
             this.unread.clear();
         }
@@ -176,9 +180,10 @@ final class PaxosVoting extends Voting {
                     : this.predecessorDownAt;
         }
         else if (admitted != null && !admitted.equals(this.established)) {
-            // A predecessor cannot have voted since this member joined, however often the
-            // voter set changes. This member itself may have, if it was removed and is
-            // added again.
+            // A previous member at this address cannot have voted since this member
+            // joined, so the wait for its leases counts from then. If this member was
+            // removed and is added again, it may have voted itself, so the wait counts
+            // from now.
             boolean first = this.predecessorDownAt == Instant.MAX && this.joinedAt.isBefore(this.member.now());
             this.established = Term.NONE;
             this.predecessorDownAt = admitted.equals(this.learningSince) ? this.predecessorDownAt
@@ -194,7 +199,10 @@ final class PaxosVoting extends Voting {
         return true;
     }
 
-    /** Return whether only a promise prevents this member from accepting a voter set. */
+    /**
+     * Return whether this member would accept a voter set if it had not promised to
+     * reject the set's ballot.
+     */
     boolean isForbidden(VoterSet later) {
         return later.term().isAfter(term()) && this.promised.isAfter(later.term().first());
     }
@@ -206,8 +214,8 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Return whether this voter remembers what it accepted, or has recovered that state
-     * after a restart.
+     * Return whether this voter remembers which voter sets it accepted, or has recovered
+     * that information after a restart.
      */
     boolean remembers() {
         MemberId self = this.member.self();
@@ -217,9 +225,9 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Return whether this member remembers its earlier promises, possibly as a voter in a
-     * set that it has not received yet. A member that was itself added in {@code latest}
-     * cannot have accepted anything later.
+     * Return whether this member remembers all Paxos promises that were given from its
+     * address. That also holds if this very member was added in {@code latest}, even if
+     * it has not received that voter set yet. It then cannot have accepted a newer set.
      */
     boolean knowsItsPromises(@Nullable VoterSet latest) {
         return remembers() || latest != null && latest.hasAdmitted(this.member.self());
@@ -242,7 +250,7 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Repeat the request to the voters that have not responded. Must be called
+     * Request the grants again from the voters that have not responded. Must be called
      * periodically.
      */
     @Override
@@ -263,10 +271,10 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Check whether enough voters have been read after a voter was removed. A majority of
-     * the remaining voters, including this member, shares a voter with every past quorum,
-     * even without the removed voter. Fewer are sufficient if the removed voter is
-     * counted as well.
+     * Set {@link #informed} if the grants of enough voters have been read since a voter
+     * was removed. A majority of the remaining voters, including this member, is enough
+     * because it overlaps with every past quorum. Fewer of them are enough if the removed
+     * voter has been read as well.
      */
     private void inform(VoterSet present) {
         VoterSet before = this.former;
@@ -305,12 +313,12 @@ final class PaxosVoting extends Voting {
     }
 
     /**
-     * Return whether this member may start from scratch, which invalidates all earlier
-     * grants. This is the fallback when too many voters have lost their state and none of
-     * them has recovered it during a further wait. It requires a majority of voters that
-     * each remember what they accepted, or proof that the absent voters cannot have
-     * chosen a later voter set. Otherwise, some voters could have continued on another
-     * side of a partition.
+     * Return whether this member may start voting without knowing the earlier grants,
+     * which invalidates them all. This is the fallback when too many voters have lost
+     * their state, and waiting longer has not helped. One of two conditions must hold: a
+     * majority of the voters remember what they accepted, or the absent voters cannot
+     * have chosen a newer voter set. Otherwise, some voters could have continued on
+     * another side of a partition.
      */
     private boolean canStartFromScratch(VoterSet present) {
         return present.hasAdmitted(this.member.self()) && this.grantReader.hasRead(present, VotingMessage.Knowledge.NEW)
@@ -318,7 +326,10 @@ final class PaxosVoting extends Voting {
                         && this.unread.stream().allMatch(this.grantReader::isRestHarmless);
     }
 
-    /** Return whether all leases that a predecessor may have confirmed have expired. */
+    /**
+     * Return whether all leases have expired that a previous member at this address may
+     * have confirmed.
+     */
     private boolean isPredecessorOver() {
         return isOver(this.predecessorDownAt, 1);
     }

@@ -12,8 +12,8 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the voter set that is in progress. The proposer first collects promises and
- * then acceptances.
+ * A change of the voter set that is in progress. As in Paxos, the proposer first collects
+ * promises and then acceptances.
  */
 final class Proposal {
 
@@ -23,7 +23,10 @@ final class Proposal {
 
     final Map<String, Boolean> promises = new LinkedHashMap<>();
 
-    /** Promises from voters that remember their earlier promises. */
+    /**
+     * The promises that count toward a majority, by address. These come from voters that
+     * have not forgotten earlier promises in a restart.
+     */
     final Map<String, Boolean> binding = new HashMap<>();
 
     final Map<String, Boolean> acceptances = new HashMap<>();

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the voter set when members join or leave. Only the oldest member proposes
  * changes. Each change must be accepted by a majority of both the old and the new set, so
- * that any quorum of one set shares a voter with any quorum of the next. Each term is
- * decided by single-decree Paxos, and one voter is added or removed at a time, as in
- * Raft's membership changes.
+ * that any quorum of one set shares a voter with any quorum of the next. Each version of
+ * the set (a {@link Term}) is decided by single-decree Paxos. One voter is added or
+ * removed at a time, as in Raft's membership changes.
  */
 final class Proposer implements VoterSetManager {
 
@@ -48,7 +48,10 @@ final class Proposer implements VoterSetManager {
 
     private long outbid;
 
-    /** The latest voter set that this member had to reject because of a promise. */
+    /**
+     * The latest voter set that this member rejected because it had promised a higher
+     * ballot.
+     */
     private @Nullable VoterSet rejected;
 
     private Instant lastCheck = Instant.MAX;
@@ -57,8 +60,8 @@ final class Proposer implements VoterSetManager {
 
     /**
      * Create a proposer.
-     * @param highestEpoch supplies an upper bound of the epochs known to have been
-     * granted
+     * @param highestEpoch supplies a value at least as high as every epoch that this
+     * member knows to have been granted
      */
     Proposer(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy, PaxosVoting voting, Lease lease,
             LongSupplier highestEpoch) {
@@ -130,8 +133,8 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Return whether all nodes have introduced themselves or have had enough time to do
-     * so. Nodes that do not run the hub may never respond.
+     * Return whether all nodes have sent a hello message or have had enough time to do
+     * so. The wait is limited because nodes that do not run the hub may never respond.
      */
     private boolean knowsEveryone() {
         Instant arrival = this.member.membership().lastArrival();
@@ -157,8 +160,8 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Repeat the prepare phase with the voters of a later voter set that another voter
-     * has reported.
+     * Repeat the Paxos prepare phase with the voters of a newer voter set, which another
+     * voter has reported.
      */
     private void prepareAgain(Proposal current, VoterSet latest) {
         current.latest = latest;
@@ -220,9 +223,9 @@ final class Proposer implements VoterSetManager {
 
     /**
      * Propose the initial voter set, because no member knows of an existing one. It
-     * consists of the members that have promised. They must be a majority of the largest
-     * membership seen so far, so that two sides of an early partition cannot both do
-     * this.
+     * consists of the members that have given their Paxos promise. They must be a
+     * majority of the largest number of members seen so far, so that two sides of an
+     * early partition cannot both do this.
      */
     private void proposeInitial(Proposal current, List<Member> here) {
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
@@ -286,9 +289,10 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Reject a proposal because of a promise. The proposer must exceed the promised
-     * ballot, or this member would remain excluded. If this member is the oldest, no
-     * other member will do that, so it also retains the voter set to propose it itself.
+     * Reject a proposal because this member has promised a higher ballot. The response
+     * reports that ballot, because this member remains excluded from voting until a
+     * proposer exceeds it. If this member is the oldest, it is the only proposer, so it
+     * also retains the voter set in order to propose it again.
      */
     private void reject(VotingMessage.Propose propose) {
         PaxosVoting voting = this.voting;
@@ -327,8 +331,8 @@ final class Proposer implements VoterSetManager {
     }
 
     /**
-     * Detect a pause of this member. Members that appear to be present after a pause may
-     * have left during it.
+     * Detect a pause of this member. After a pause it proposes no change for one lease
+     * duration, because members that it still lists may have left in the meantime.
      */
     private void detectPause() {
         Duration lease = this.times.duration();
@@ -353,8 +357,8 @@ final class Proposer implements VoterSetManager {
             String address = member.id().address();
             voters.put(address, (present == null) ? term : present.voters().getOrDefault(address, term));
         }
-        // If more members are in the view than the given size, drop the voters that do
-        // not respond.
+        // If more members are connected than the given size, drop the voters that do not
+        // respond.
         List<String> silent = this.voting.without(this.lease.responsiveVoters());
         voters.keySet().removeAll((members < voters.size()) ? silent : List.of());
         this.proposal = null;

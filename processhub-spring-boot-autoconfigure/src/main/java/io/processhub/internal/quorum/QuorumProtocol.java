@@ -17,9 +17,10 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entry point of the quorum protocol on one member. Combines the member's role as a voter
- * with its role as a holder of a lease and grants, and dispatches messages to both. If
- * the strategy requires no quorum, everything is permitted and no voting takes place.
+ * Entry point of the quorum protocol on one member. The member has two roles: it votes on
+ * requests, and it requests its own lease and grants. This class dispatches messages to
+ * both roles. If the strategy requires no quorum, everything is permitted and no voting
+ * takes place.
  */
 public final class QuorumProtocol {
 
@@ -45,8 +46,8 @@ public final class QuorumProtocol {
 
     /**
      * Create the protocol state of a member that has just started.
-     * @param highestEpoch supplies an upper bound of the epochs known to have been
-     * granted
+     * @param highestEpoch supplies a value at least as high as every epoch that this
+     * member knows to have been granted
      * @param children the children of this member
      */
     public QuorumProtocol(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy,
@@ -117,8 +118,8 @@ public final class QuorumProtocol {
     /** Run the periodic checks, renew the lease, and schedule the next run. */
     private void runPeriodically() {
         this.member.later(this.lease.interval(), this::runPeriodically);
-        // These steps may call a strategy, whose failure must not prevent the lease
-        // renewal.
+        // Guard these steps because they may call a strategy, whose failure must not
+        // prevent the lease renewal.
         this.member.runGuarded("Failed to check whether this member may vote", this.voting::read);
         this.member.runGuarded("Failed to update the voter set", this.voterSetManager::check);
         this.member.runGuarded("Failed to check whether lost voters have rejoined", this.returned::check);
@@ -209,17 +210,19 @@ public final class QuorumProtocol {
         }
     }
 
-    /** Send the requests that were collected in the current loop iteration. */
+    /**
+     * Send the requests that were collected in the current iteration of the event loop.
+     */
     public void flush() {
         this.grants.flush();
         this.lease.flush();
     }
 
     /**
-     * Return whether this member should delay leaving, because a majority has not yet
-     * removed it from the voter set and read its grants. Its own vote may be the last one
-     * that the removal needs. Always {@code false} for a member that requires no quorum
-     * itself and has only learned of the voters from other members.
+     * Return whether this member should delay leaving. It waits until a majority has
+     * removed it from the voter set and has read its grants, because the removal may need
+     * its own vote. Always {@code false} if this member's own strategy requires no
+     * quorum, even if other members have sent it a voter set.
      */
     public boolean isNeeded() {
         VoterSet voterSet = this.voting.voterSet();

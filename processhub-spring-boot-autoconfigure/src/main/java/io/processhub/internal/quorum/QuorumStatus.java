@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumStatus {
 
     /**
-     * Number of leases for which a leaving member waits for a quorum to accept its
-     * removal.
+     * Number of lease durations for which a leaving member waits for a quorum to accept
+     * its removal.
      */
     private static final int LEAVE_TIMEOUT_LEASES = 10;
 
     /**
-     * Number of leases for which children stay suspended while all voters respond too
-     * late.
+     * Maximum number of lease durations for which children stay suspended, rather than
+     * being stopped, while all voters respond but too slowly to renew the lease.
      */
     private static final int MAX_SUSPENSION = 5;
 
@@ -147,8 +147,8 @@ public final class QuorumStatus {
     }
 
     /**
-     * Update the status from the lease. After a pause, the grace period starts when the
-     * member resumes, because it may have responses that it has not read yet.
+     * Update the status from the lease. If this member was paused, the grace period for
+     * renewing the lease starts when it resumes, because unread responses may be waiting.
      * @return whether the quorum was lost or gained
      */
     public boolean update() {
@@ -187,9 +187,10 @@ public final class QuorumStatus {
     }
 
     /**
-     * With an arbiter every lease needs every voter, so a pause of any member lets the
-     * leases of all lapse. Children stay suspended for as long as it takes that member to
-     * respond or to be evicted, instead of being stopped and started again.
+     * Return whether children should stay suspended while this member waits for a slow
+     * voter. With an arbiter, every lease needs every voter, so a pause of any member
+     * lets all leases expire. Waiting until that member responds or is evicted avoids
+     * stopping and restarting the children.
      */
     private boolean isWaitingForAllVoters() {
         VoterSet voterSet = this.voting.voterSet();

@@ -18,7 +18,7 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes voters that have rejoined with new addresses by their member names. If a
+ * Uses member names to recognize voters that have rejoined with new addresses. If a
  * majority of the voters has done so, the remaining voters are too few to accept any
  * change. In that case no other side of a partition can have a quorum either, so the
  * voter set is reset to the connected members.
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ReturnedVoters {
 
     /**
-     * Longer than any pause that a member can survive without being removed from the
-     * cluster.
+     * How long to wait before resetting the voter set. Longer than any pause that a
+     * member can survive without being removed from the cluster.
      */
     private static final Duration RESET_DELAY = MembershipView.SILENCE;
 
@@ -105,9 +105,9 @@ final class ReturnedVoters {
     }
 
     /**
-     * Return whether a voter set can no longer form a quorum anywhere: too many of its
-     * voters are known to be down, because other members have their names or addresses,
-     * and all the remaining voters are connected.
+     * Return whether a voter set can no longer form a quorum anywhere. That is the case
+     * if too many of its voters are known to be down, and all the remaining voters are
+     * connected. A voter is known to be down if another member has its name or address.
      */
     private boolean isOver(VoterSet present, List<Member> here) {
         Set<String> addresses = here.stream().map((member) -> member.id().address()).collect(Collectors.toSet());
@@ -137,8 +137,8 @@ final class ReturnedVoters {
     }
 
     /**
-     * Return this member's additional delay. Several members may detect the condition,
-     * but only one should act.
+     * Return how much longer this member waits before it resets the voter set. Each
+     * member has a different delay, so that only one of them performs the reset.
      */
     private Duration staggerDelay(List<Member> here) {
         return this.times.duration().multipliedBy(2L * here.indexOf(this.member.membership().self()));

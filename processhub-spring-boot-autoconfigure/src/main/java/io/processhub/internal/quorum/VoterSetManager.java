@@ -18,9 +18,9 @@ interface VoterSetManager {
     /** Handle a voter set that another member proposes or announces. */
     void receive(VotingMessage.Propose propose);
 
-    /** Record a ballot that another member has started. */
+    /** Record a Paxos ballot that another member has started. */
     default void observeBallot(Term promised) {
-        // There are no ballots under an arbiter.
+        // An arbiter replaces Paxos, so there is nothing to record.
     }
 
     default void receive(VotingMessage.Prepare prepare) {

@@ -15,14 +15,15 @@ import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the next voter set, so that the connected members become voters and the quorums
- * of two consecutive sets always share a voter. The change takes effect only if the
- * voters accept it from the {@link Proposer}.
+ * Plans the next voter set. The connected members should become voters, and the quorums
+ * of two consecutive sets must always share a voter. A planned change takes effect only
+ * after the {@link Proposer} has proposed it and the voters have accepted it.
  */
 final class VoterSetPlanner {
 
     /**
-     * Number of leases that a new voter has to start voting before the next one is added.
+     * Number of lease durations that a new voter has to start voting before the next one
+     * is added.
      */
     private static final int SETTLE_LEASES = 5;
 
@@ -101,8 +102,9 @@ final class VoterSetPlanner {
             return towards(best, present, joining);
         }
         if (!joining.isEmpty() && best >= size && isKeptForSuccessor(present, leaving)) {
-            // There may briefly be one more voter than the strategy allows. A quorum is
-            // still a majority.
+            // Add the joining member first, although there may briefly be one more voter
+            // than the strategy allows. This is safe because a quorum is still a
+            // majority.
             return towards(size + 1, present, joining);
         }
         return without(present, firstToRemove(present, leaving));
@@ -142,8 +144,9 @@ final class VoterSetPlanner {
     }
 
     /**
-     * Return the voter to remove first. A lost voter is removed before a leaving one if
-     * the remaining voters would otherwise be too few to accept any further change.
+     * Return the voter to remove first, which is normally the leaving one. An unreachable
+     * voter comes first if the connected voters would otherwise be too few to accept any
+     * further change.
      */
     private String firstToRemove(VoterSet present, String leaving) {
         VoterSet rest = present.without(leaving, this.strategy);
@@ -180,9 +183,10 @@ final class VoterSetPlanner {
     }
 
     /**
-     * Return whether the next member would vote as soon as it is added. It cannot vote
-     * until all leases that a predecessor at its address may have confirmed have expired,
-     * and a lease that needed its vote would expire in the meantime.
+     * Return whether the next joining member could vote as soon as it is added. It must
+     * first wait for the expiry of all leases that a previous member at its address may
+     * have confirmed. If it were added sooner, a lease that needed its vote would expire
+     * during that wait.
      */
     private boolean isReady(List<MemberId> joining) {
         Instant firstSeen = this.firstSeenAt.getOrDefault(joining.getFirst(), this.member.now());
@@ -196,7 +200,8 @@ final class VoterSetPlanner {
     }
 
     /**
-     * Return whether lost voters count indefinitely, until other members replace them.
+     * Return whether unreachable voters stay in the voter set until other members replace
+     * them, rather than being removed after a timeout.
      */
     private boolean isReplacing() {
         return this.strategy.memory().isEmpty();

@@ -52,7 +52,7 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return (this.voterSet == null) ? Term.NONE : this.voterSet.term();
     }
 
-    /** Return the epoch floor, which every granted epoch must exceed. */
+    /** Return the value that every newly granted epoch must exceed. */
     long floor() {
         return (this.voterSet == null) ? 0 : this.voterSet.floor();
     }
@@ -103,7 +103,8 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     }
 
     /**
-     * Log the voter set if it has changed. Consecutive terms can have the same voters.
+     * Log the voter set, unless the message would repeat the previous one. A new version
+     * of the set can have the same voters.
      */
     void logVoterSet(VoterSet later) {
         String voters = later.voters().isEmpty() ? "Starting with a new voter set: all previous members have shut down."
@@ -124,15 +125,17 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     abstract boolean mayVote();
 
     /**
-     * Return whether this member knows of a term later than the given one. The requester
-     * must be informed, or this member would be excluded from voting indefinitely.
+     * Return whether this member knows of a {@link Term} newer than that of a request.
+     * This member must then send its status to the requester, or it would be excluded
+     * from voting indefinitely.
      */
     abstract boolean isBeyond(Term asked);
 
     abstract VotingMessage.VoterStatus status(Term asked);
 
     /**
-     * Adopt a later voter set if that is permitted, and return whether it was adopted.
+     * Adopt a voter set if it is newer than the current one and adopting it is permitted.
+     * Return whether it was adopted.
      */
     abstract boolean adopt(@Nullable VoterSet later, boolean forced);
 

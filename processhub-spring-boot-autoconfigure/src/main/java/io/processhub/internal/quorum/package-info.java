@@ -33,30 +33,33 @@
  * <p>
  * Voters that can all reach each other do not need the arbiter, and continue while it is
  * unavailable. A member that is not in the voter set and cannot reach any voter therefore
- * cannot know whether the voters are still active. It replaces them only if all of them
- * have left, if one of them is certainly down because this member has its address on the
- * same machine, or if the record has not been confirmed for its timeout, which is
- * normally the strategy's outage time.
+ * cannot know whether the voters are still active. It replaces them in only three cases:
+ * all of them have left; one of them is certainly down, because this member has its
+ * address on the same machine; or no voter has confirmed the record (updated its
+ * timestamp) within the record's timeout. That timeout is normally the strategy's outage
+ * time.
  * <p>
- * <b>The timeout does not depend on the arbiter's clock.</b> A voter counts from when it
- * sent its last successful confirmation, or a read that returned an earlier record. The
- * other member counts from when it first received the record's current timestamp, which
- * is later, and replaces the record only if the timestamp is still the same. Both use
- * their own clocks, and the voter stops early enough to allow for a clock that is 3%
+ * <b>The timeout does not depend on the arbiter's clock.</b> A voter measures the timeout
+ * from when it sent its last successful confirmation, or from when it sent a read that
+ * still returned a previous record. A member that wants to replace the voters measures it
+ * from when it first received the record's current timestamp, which is after the voter's
+ * starting point. It replaces the record only if the timestamp is still the same. Both
+ * use their own clocks, and the voter stops early enough to allow for a clock that is 3%
  * slower and for its last lease to expire. There is one exception, so that a cluster that
- * died long ago restarts promptly: on its very first read, a member accepts the age on
- * which its own clock and the arbiter's agree.
+ * died long ago restarts promptly: on its very first read, a member computes the record's
+ * age with its own clock and with the arbiter's, and counts the smaller age as time that
+ * has already elapsed.
  * <p>
  * <b>An evicted member cannot distinguish a dead voter from one that is disconnected</b>
  * from both it and the arbiter. It can continue within seconds only if that voter has
  * promised to stop within seconds. While an evicted member is expected back, voters
- * therefore write a timeout of three leases into the record and confirm it twice per
- * lease. This is safe for the following reasons:
+ * therefore write a timeout of three lease durations into the record, and confirm the
+ * record twice per lease duration. This is safe for the following reasons:
  * <ol>
  * <li>Every lease needs every voter, so one voter's promise ends all leases.</li>
- * <li>A voter applies the short timeout before it sends the promise, and continues until
- * it knows a record with a higher number. A request that is executed late is therefore
- * either still true or matches no database row.</li>
+ * <li>A voter applies the short timeout before it sends the promise, and keeps applying
+ * it until it knows a record with a higher number. If the database executes the request
+ * after a delay, either the promise still holds or the request matches no row.</li>
  * <li>A promise in a new record also covers the previous record, under which voters
  * continue if they never learn of the change. The promising member votes in both, and no
  * older voter set can still confirm a lease.</li>
@@ -64,13 +67,13 @@
  * </ol>
  * <p>
  * <b>A pause of any voter delays every lease.</b> A silent voter is evicted after 1.3
- * leases, not counting pauses of the evicting member. Until then, the children of the
- * other members are suspended rather than stopped. Neither delay affects safety, because
- * a child is active only while its lease is valid.
+ * lease durations, not counting pauses of the evicting member. Until then, the children
+ * of the other members are suspended rather than stopped. Neither delay affects safety,
+ * because a child is active only while its lease is valid.
  * <p>
  * <b>Members of an earlier version</b> use the same messages and the same database row.
  * They never promise, and they wait for the whole outage time on the arbiter's clock.
- * That wait does not end before all voters have stopped, unless the clock steps forward.
+ * That wait does not end before all voters have stopped, unless the clock is set forward.
  * Their writes remove a promise from the row, which only makes other members wait longer.
  *
  * <h2>Design rules</h2>
@@ -78,18 +81,18 @@
  * <li>Grants are requested before the registry map is written. A minority therefore never
  * writes a claim that could displace the majority's claim when the maps merge.</li>
  * <li>All members vote, although each must then send a request to every other member four
- * times per lease. If only five of many members voted, losing three would stop all the
- * others.</li>
+ * times per lease duration. If only five of many members voted, losing three would stop
+ * all the others.</li>
  * <li>A quorum is never less than a majority. If a strategy specifies less, fewer members
  * vote.</li>
  * <li>Joining members are added one at a time, each after the previous one has started
  * voting. Until then, a new voter enlarges the quorum without helping to reach it. For
- * the same reason, a member is added only after it has been present for one lease, so
- * that it can vote immediately.</li>
+ * the same reason, a member is added only after it has been present for one lease
+ * duration, so that it can vote immediately.</li>
  * <li>Voters are removed one at a time, each after all leases that an earlier voter set
  * may have confirmed have expired.</li>
- * <li>If the other voters could not survive a crash without a leaving voter, it is
- * removed only after the waiting members have been added. Otherwise, a fast rolling
+ * <li>If the other voters could not survive a crash without a leaving voter, that voter
+ * is removed only after the joining members have been added. Otherwise, a fast rolling
  * deployment would leave two voters among five members, and the next crash would stop all
  * of them permanently.</li>
  * <li>Lost voters are removed before a leaving voter if the others could not accept their
@@ -97,15 +100,15 @@
  * <li>When a voter is removed, the remaining voters read each other's grants. The removed
  * voter may have been one of only two that knew a grant, and the other one may crash. A
  * voter that was added later could not supply that grant.</li>
- * <li>A leaving member waits, for at most ten leases, until a majority of the others know
- * the voter set that excludes it.</li>
+ * <li>A leaving member waits, for at most ten lease durations, until a majority of the
+ * others know the voter set that excludes it.</li>
  * <li>The initial voter set is created by a majority of the largest membership seen so
  * far. A member does not create one if it has learned that one exists, or if a node that
  * joined before it left without introducing itself. If such a node crashes during the
  * very first start of the cluster, the others wait for {@code resetClusterSize}. Members
  * that have never been in contact may each create a voter set.</li>
- * <li>After a pause, the oldest member proposes no change for one more lease, because
- * members in its view may have left in the meantime.</li>
+ * <li>After a pause, the oldest member proposes no change for one more lease duration,
+ * because members that it still lists may have left in the meantime.</li>
  * <li>A member that can reach the oldest member but too few others requests its own
  * removal from the cluster. Hazelcast could remove such members, but it would also remove
  * half of a cluster in which every member has a quorum.</li>
@@ -116,13 +119,14 @@
  * <h2>Recovering from the loss of many voters</h2>
  * <p>
  * <b>If too many voters restart at once</b>, too few remain from which to read the
- * grants. After two leases they start from scratch, provided that no voter set can exist
- * that none of them knows: either all voters have responded, or so many of them remember
- * what they accepted that the rest are not a majority. From then on, they grant only
- * epochs above both the highest one that they know and the one derived from the clock.
- * Otherwise, they wait for the missing voters or for {@code resetClusterSize}. One side
- * of a partition observes the same whether the other voters have crashed or are
- * continuing with new members, so no rule can distinguish the two cases.
+ * grants. After two lease durations they start from scratch, provided that no unknown
+ * voter set can exist. That is certain if all voters have responded, or if so many of
+ * them remember what they accepted that the rest are not a majority. From then on, they
+ * grant only epochs above both the highest one that they know and the one derived from
+ * the clock. If an unknown voter set may exist, they wait for the missing voters or for
+ * {@code resetClusterSize}. One side of a partition observes the same whether the other
+ * voters have crashed or are continuing with new members, so no rule can distinguish the
+ * two cases.
  * <p>
  * <b>Votes are counted by address, never by name.</b> A member name only asserts that the
  * previous member with that name is down, which the system that assigns the names must
