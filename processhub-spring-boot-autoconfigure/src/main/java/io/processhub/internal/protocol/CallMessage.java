@@ -24,9 +24,10 @@ public sealed interface CallMessage extends Message {
      * @param caller the calling member
      * @param replyTo the caller's node
      * @param batch the number of this message; negative if the calls address the replica
-     * on the receiving member, regardless of its role
-     * @param round increases whenever calls to the child are returned to the caller;
-     * calls of an older round must not overtake the returned ones
+     * on the receiving member, whether it is active or a standby
+     * @param round a counter that increases whenever calls to the child are {@link
+     * Returned returned} unexecuted; calls that were sent with a lower value must not
+     * overtake the returned ones
      */
     record Calls(MemberId caller, String replyTo, ChildKey key, long batch, long round,
             List<Call> calls) implements CallMessage {
@@ -39,11 +40,12 @@ public sealed interface CallMessage extends Message {
     /**
      * A single call.
      *
-     * @param number greater than the numbers of the caller's earlier calls
+     * @param number identifies the call; greater than the numbers of the caller's earlier
+     * calls
      * @param method identifies the method to invoke, as encoded by the caller
      * @param args the arguments as a JSON array
      * @param millis the remaining time until the caller times out
-     * @param context the observation context that is propagated from the caller to the
+     * @param context the tracing context that is propagated from the caller to the
      * executing member
      */
     record Call(long number, String method, String args, long millis, Map<String, String> context) {
@@ -62,12 +64,12 @@ public sealed interface CallMessage extends Message {
     }
 
     /**
-     * Returns calls that were not executed.
+     * Hands calls that were not executed back to the caller.
      *
      * @param batch the batch that contained the calls, or 0 if it had already been
      * acknowledged
-     * @param holder the child's holder according to the sender's view, or {@code null} if
-     * there is none
+     * @param holder the child's claim according to the sender's copy of the registry, or
+     * {@code null} if there is none
      */
     record Returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder,
             String reason) implements CallMessage {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CoordinatorInput {
 
     /**
-     * The cluster's list of nodes has changed.
+     * The cluster's list of nodes has changed. A node is a Hazelcast instance, which may
+     * or may not run this hub.
      *
      * @param self the local node
      * @param nodes all nodes including the local one, oldest first
@@ -148,11 +149,13 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * This node's part of the registry map has been compared with the view.
+     * The records that this node stores for the registry map have been compared with this
+     * member's local copy of the registry.
      *
-     * @param newer the records that are newer in the map than in the view
-     * @param behind the keys whose records are newer in the view, or missing from the map
-     * @param expired the tombstones in the map that have expired
+     * @param newer the records that are newer in the map than in the local copy
+     * @param behind the keys whose records are newer in the local copy, or missing from
+     * the map
+     * @param expired the expired tombstones (records of stopped children) in the map
      */
     record Scanned(List<ChildRecord> newer, List<ChildKey> behind,
             List<ChildRecord> expired) implements CoordinatorInput {
@@ -174,7 +177,7 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * An incarnation was not frozen for a move, and continues on this member.
+     * A child was not stopped for a requested move, and continues to run on this member.
      *
      * @param deferred {@code true} if the child deferred the move, {@code false} if its
      * state could not be handed over
@@ -185,9 +188,10 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * An incarnation is ending because the child's state was opened under a greater
-     * epoch. That epoch belongs either to a later claim, or to a claim that a partition
-     * or a lost record has invalidated and that is no longer in the registry.
+     * A child instance is ending because its stored state was opened under a greater
+     * epoch than its own. That epoch may belong to a newer claim. It may also belong to a
+     * claim that is no longer in the registry, because of a network partition or a lost
+     * record.
      *
      * @param by the greater epoch
      */
@@ -195,27 +199,27 @@ public sealed interface CoordinatorInput {
     }
 
     /**
-     * An incarnation has become permanently inactive, although its thread may still be
-     * running. Either its lease was expired for too long, or the child was to be granted
-     * to another member. The coordinator may not have noticed this, or may have renewed
-     * the lease since.
+     * A child instance has become permanently inactive, although its thread may still be
+     * running. Either its lease was expired for too long, or the child was about to be
+     * granted to another member. This input is needed because the coordinator may not
+     * have noticed that, or may have renewed the lease since.
      */
     record ChildFenced(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
-    /** An incarnation's bean has been created and is running. */
+    /** A child's bean has been created and is running. */
     record ChildUp(ChildKey key, long epoch, int incarnation) implements CoordinatorInput {
     }
 
     /**
-     * An incarnation has ended: its thread has terminated and its bean has been
+     * A child instance has ended: its thread has terminated and its bean has been
      * destroyed.
      */
     record ChildExited(ChildKey key, long epoch, int incarnation, ExitReason reason) implements CoordinatorInput {
     }
 
     /**
-     * An incarnation is still running although it was requested to stop and its grace
+     * A child instance is still running although it was requested to stop and its grace
      * period has elapsed.
      */
     record ChildStuck(ChildKey key, long epoch, int incarnation, String stack) implements CoordinatorInput {
@@ -234,7 +238,7 @@ public sealed interface CoordinatorInput {
             @Nullable String failure) implements CoordinatorInput {
     }
 
-    /** Time has passed. */
+    /** Time has passed. Lets the coordinator run due timers and deferred work. */
     record Tick() implements CoordinatorInput {
     }
 
@@ -253,7 +257,7 @@ public sealed interface CoordinatorInput {
      * A request that this member hand over its children and leave.
      *
      * @param stays whether the member continues to serve the application's requests
-     * afterward; the runtime then sends the goodbye message when it stops
+     * afterward; if so, its {@link Message.Goodbye} is sent only when the hub stops
      */
     record Drain(boolean stays) implements CoordinatorInput {
 

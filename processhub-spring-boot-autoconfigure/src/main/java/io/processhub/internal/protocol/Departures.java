@@ -21,8 +21,8 @@ final class Departures {
     private final Map<MemberId, Instant> departed = new LinkedHashMap<>();
 
     /**
-     * Holders that have never introduced themselves to this member, and when they were
-     * first encountered.
+     * Members that appear in a claim but have never sent this member a hello message,
+     * with the time at which each was first seen.
      */
     private final Map<MemberId, Instant> unknownHolders = new LinkedHashMap<>();
 
@@ -78,7 +78,7 @@ final class Departures {
     }
 
     /**
-     * Record that a member has introduced itself.
+     * Record that a member has sent a hello message.
      * @param here whether the member's node is in the cluster
      */
     void markIntroduced(MemberId id, boolean here) {
@@ -113,8 +113,8 @@ final class Departures {
     }
 
     /**
-     * Return whether a member was lost after the given time without a goodbye message,
-     * and has no successor.
+     * Return whether a member disappeared after the given time without a goodbye message,
+     * and no other member has taken its address.
      */
     boolean hasLostMember(Instant since, Predicate<MemberId> hasSuccessor) {
         return this.departed.entrySet()

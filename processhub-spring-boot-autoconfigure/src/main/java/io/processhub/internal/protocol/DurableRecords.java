@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class DurableRecords {
 
     /**
-     * The version of a recovered record that no member has taken over yet. It is lower
-     * than any other version, so that the record of a member that still knows the child
-     * and its claims takes precedence.
+     * The version of a record that was loaded from the durable store and that no member
+     * has taken over yet. It is lower than any other version. If a member still knows the
+     * child and its claims, that member's record therefore takes precedence.
      */
     private static final long RECOVERED = -1;
 
@@ -24,8 +24,8 @@ public final class DurableRecords {
     }
 
     /**
-     * Create a record from persisted values. A tombstone retains its version, so that
-     * older updates of the child cannot supersede it.
+     * Create a record from persisted values. The record of a stopped child retains its
+     * version, so that older updates of the child cannot supersede it.
      */
     public static ChildRecord recovered(ChildSpec spec, long epoch, long version, long startId, long removedAt,
             long revision) {
@@ -39,10 +39,10 @@ public final class DurableRecords {
 
     /**
      * Return whether a change must be persisted before it is acknowledged. That is the
-     * case if the child was started, updated or stopped, or if its epoch has left the
-     * block of {@link RegistryCommand#UNSEEN} epochs that contains the persisted one.
-     * Most new epochs therefore need no write, and still no epoch is reused after a full
-     * restart of the cluster.
+     * case if the child was started, updated or stopped. A new epoch is persisted only
+     * when it enters a new block of {@link RegistryCommand#UNSEEN} epochs, so most epochs
+     * need no write. After a full restart of the cluster, {@link #nextEpoch} skips the
+     * rest of the block, so no epoch is reused.
      * @param before the previous record, or {@code null} if there was none
      */
     public static boolean mustPersist(@Nullable ChildRecord before, ChildRecord after) {
@@ -55,8 +55,9 @@ public final class DurableRecords {
     }
 
     /**
-     * Return the minimum epoch for the next claim. For a recovered record, it exceeds
-     * every epoch that may have been granted before the cluster restarted.
+     * Return the minimum epoch for the next claim. For a record that was loaded from the
+     * durable store, it exceeds every epoch that may have been granted before the cluster
+     * restarted.
      * @param fresh the epoch derived from the clock
      */
     public static long nextEpoch(ChildRecord row, long fresh) {

@@ -33,11 +33,13 @@ public sealed interface Effect {
     }
 
     /**
-     * Compare this node's part of the registry map with the view. Results in
-     * {@link CoordinatorInput.Scanned}.
+     * Compare the records that this node stores for the registry map with this member's
+     * local copy of the registry. Results in {@link CoordinatorInput.Scanned}.
      *
-     * @param expiredBefore tombstones older than this have expired
-     * @param others nodes whose parts must also be compared, because they run no member
+     * @param expiredBefore tombstones (records of stopped children) older than this have
+     * expired
+     * @param others nodes whose records must also be compared, because they run no member
+     * that could do it
      */
     record ScanMap(Instant expiredBefore, Set<String> others) implements Effect {
 
@@ -87,39 +89,40 @@ public sealed interface Effect {
     }
 
     /**
-     * Start the incarnation that the claim specifies. Results in
-     * {@link CoordinatorInput.ChildUp}, and later in
-     * {@link CoordinatorInput.ChildExited}.
+     * Start an instance of a child under the given claim. Results in {@link
+     * CoordinatorInput.ChildUp}, and later in {@link CoordinatorInput.ChildExited}.
      *
-     * @param startId the ID of the request that started the child (see
-     * {@link io.processhub.ChildRecord#startId()})
+     * @param startId the ID of the request that started the child (see {@link
+     * io.processhub.ChildRecord#startId()})
      */
     record StartChild(ChildSpec spec, Claim claim, long startId) implements Effect {
     }
 
     /**
-     * Stop an incarnation so that the child can move. Results in
-     * {@link CoordinatorInput.ChildExited} once its state is saved, or in
-     * {@link CoordinatorInput.MoveRejected} if it continues on this member. A
-     * {@link StopChild} for the same incarnation takes precedence.
+     * Stop a child instance so that the child can move. Results in {@link
+     * CoordinatorInput.ChildExited} once its state is saved, or in {@link
+     * CoordinatorInput.MoveRejected} if it continues on this member. A {@link StopChild}
+     * for the same instance takes precedence.
      *
-     * @param handover whether to save the state for the next incarnation
-     * @param forced whether to proceed without the child's consent
+     * @param handover whether to save the state for the child's next instance
+     * @param forced whether to proceed even if the child wants to defer the move
      */
     record FreezeChild(ChildKey key, long epoch, int incarnation, boolean handover, boolean forced) implements Effect {
     }
 
     /**
-     * Stop an incarnation. Results in {@link CoordinatorInput.ChildExited}, possibly
+     * Stop a child instance. Results in {@link CoordinatorInput.ChildExited}, possibly
      * preceded by {@link CoordinatorInput.ChildStuck}.
      *
-     * @param epoch the epoch under which the incarnation was started
+     * @param epoch the epoch under which the instance was started
      * @param orderly whether it may finish its I/O; {@code false} if it is no longer
      * permitted to run
      */
     record StopChild(ChildKey key, long epoch, int incarnation, boolean orderly) implements Effect {
 
-        /** Create an effect that stops an incarnation immediately. */
+        /**
+         * Create a request to stop a child instance without letting it finish its I/O.
+         */
         public StopChild(ChildKey key, long epoch, int incarnation) {
             this(key, epoch, incarnation, false);
         }
@@ -127,18 +130,19 @@ public sealed interface Effect {
     }
 
     /**
-     * Continue a running incarnation under a claim with a different role or epoch.
+     * Let a running child instance continue under a claim with a different role or epoch.
      *
-     * @param epoch the epoch under which the incarnation was started
+     * @param epoch the epoch under which the instance was started
      */
     record ChangeClaim(ChildKey key, long epoch, int incarnation, Claim claim) implements Effect {
     }
 
     /**
-     * Offer an incarnation's state, once it has ended, to the instance on the member that
-     * now holds the child. Precedes the corresponding {@link StopChild}.
+     * Pass on the state of a child instance that is a duplicate and must stop. Once the
+     * instance has ended, its state is offered to the instance that continues on another
+     * member. Precedes the corresponding {@link StopChild}.
      *
-     * @param epoch the epoch under which the incarnation was started
+     * @param epoch the epoch under which the stopping instance was started
      */
     record OfferState(ChildKey key, long epoch, int incarnation) implements Effect {
     }
@@ -204,7 +208,8 @@ public sealed interface Effect {
 
     /**
      * Queue a {@link CoordinatorInput.Tick} behind the pending inputs. The coordinator
-     * has deferred some work so that those inputs are not delayed.
+     * has deferred some work so that those inputs are not delayed, and resumes the work
+     * on that tick.
      */
     record ContinueWork() implements Effect {
     }

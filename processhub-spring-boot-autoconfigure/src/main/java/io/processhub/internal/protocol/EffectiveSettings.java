@@ -130,8 +130,8 @@ public final class EffectiveSettings {
     }
 
     /**
-     * Switch to the oldest member's strategies. A member that reports no settings is
-     * assumed to have the current ones.
+     * Switch to the oldest member's strategies. If that member reports no settings, the
+     * current strategies stay in use.
      */
     private void follow(Member oldest) {
         Map<String, String> theirs = this.member.membership().profile(oldest.id()).settings();

@@ -8,20 +8,25 @@ import io.processhub.Json;
 import io.processhub.RestartPolicy;
 
 /**
- * Maps entities to children. An active entity is an ordinary child with the ID
- * {@code @entity/type/id}, and passivation is that child's completion. The prefix lets
- * every node recognize the record, even a node that does not have the entity's class.
+ * Maps entities to children. An active entity is an ordinary child with the ID {@code
+ * @entity/type/id}, and that child completes when the entity is passivated. The prefix
+ * lets every node recognize the entity's registry record, even a node that does not have
+ * the entity's class.
  */
 public final class EntityKeys {
 
     public static final String PREFIX = "@entity/";
 
-    /** All activations use this start ID for their state, so that they inherit it. */
+    /**
+     * The start ID under which the state of every entity is stored. It is constant so
+     * that each activation inherits the state of the previous one.
+     */
     public static final long START_ID = 0;
 
     /**
-     * How long a view retains the tombstone of an entity. It only has to outlast updates
-     * in flight, because reviving an entity is harmless: it is passivated again.
+     * How long a member's copy of the registry retains the record of a passivated entity.
+     * The record only has to outlast updates that are still in flight. If a delayed
+     * update does reactivate the entity, the entity is simply passivated again.
      */
     public static final Duration TOMBSTONE_RETENTION = Duration.ofSeconds(5);
 

@@ -8,8 +8,9 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 
 /**
- * The context that all decision logic on this member shares: the current time, the
- * membership view, pending effects, and timers. Confined to the event loop thread.
+ * The state that all decision logic on this member shares: the current time, the known
+ * members, the timers, and the {@link Effect actions} that are waiting to be executed.
+ * Confined to the event loop thread.
  */
 public final class LocalMember {
 
@@ -61,7 +62,10 @@ public final class LocalMember {
         return this.membership.members().getFirst().id().equals(self());
     }
 
-    /** Return the queue of children to reconcile. */
+    /**
+     * Return the queue of children that need to be checked and, if necessary, started,
+     * stopped or moved.
+     */
     public WorkQueue work() {
         return this.work;
     }
@@ -98,20 +102,21 @@ public final class LocalMember {
 
     /**
      * Return the lowest epoch to use for a child whose earlier epochs are unknown. The
-     * upper bits contain the current time, so the result exceeds every earlier epoch
-     * unless a child was granted a thousand times per millisecond. It stays below 2^53
-     * until the year 2303, so JSON parsers that use doubles represent it exactly.
+     * upper bits contain the current time. The result therefore exceeds every earlier
+     * epoch, unless a child received a thousand new epochs per millisecond. It stays
+     * below 2^53 until the year 2303, so JSON parsers that use doubles represent it
+     * exactly.
      */
     public long freshEpoch() {
         return epochAt(this.now);
     }
 
-    /** Return the {@link #freshEpoch() fresh epoch} for the given time. */
+    /** Return the value that {@link #freshEpoch()} has at the given time. */
     public static long epochAt(Instant time) {
         return Math.max(1, time.toEpochMilli() - EPOCH_BASE) << EPOCH_BITS;
     }
 
-    /** Return by how much a fresh epoch grows in this time. */
+    /** Return by how much {@link #freshEpoch()} grows in the given time. */
     public static long epochsIn(Duration time) {
         return time.toMillis() << EPOCH_BITS;
     }
@@ -120,7 +125,10 @@ public final class LocalMember {
         this.timers.at(this.now.plus(delay), action);
     }
 
-    /** Schedule a loop iteration after the given delay, even if no input arrives. */
+    /**
+     * Schedule an iteration of the event loop after the given delay, even if no input
+     * arrives.
+     */
     public void wakeAfter(Duration delay) {
         later(delay, () -> {
             // The timer only needs to trigger a loop iteration.

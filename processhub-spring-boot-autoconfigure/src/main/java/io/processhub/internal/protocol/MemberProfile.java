@@ -7,12 +7,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The information that a member sends in each hello message in addition to its identity.
+ * The information that a member sends in each {@link Message.Hello} in addition to its
+ * identity.
  *
  * @param settings the settings that other members compare with their own, by property
  * name
- * @param pause the latest pause request that the member knows, or {@code null} if it runs
- * an earlier version
+ * @param pause the latest request to pause or resume moves that the member knows, or
+ * {@code null} if the member runs a ProcessHub version that cannot pause moves
  */
 public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause) {
 

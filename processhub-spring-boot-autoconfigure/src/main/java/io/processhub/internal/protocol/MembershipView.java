@@ -17,17 +17,18 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's view of the cluster: the nodes, and the members that have introduced
- * themselves from those nodes. Distinguishes members that are down from members that are
- * not known yet, because only the claims of the former may be taken over.
+ * This member's view of the cluster. It lists the <em>nodes</em> (Hazelcast instances)
+ * and the members that run on them. A member becomes known when it introduces itself with
+ * a {@link Message.Hello}. The view distinguishes members that are down from members that
+ * are not known yet, because only the claims of members that are down may be taken over.
  */
 public final class MembershipView {
 
     /**
-     * How long a holder must remain unknown before it is considered down, and how long
-     * silent nodes are prompted to introduce themselves. Longer than the cluster's
-     * timeout for an unresponsive node, so that a paused node is not mistaken for a lost
-     * one.
+     * How long to wait for a hello message. Nodes are prompted to send one for this long.
+     * A member that appears in a claim but stays unknown for this long is considered
+     * down. The time exceeds the cluster's timeout for an unresponsive node, so that a
+     * paused node is not mistaken for a lost one.
      */
     public static final Duration SILENCE = Duration.ofSeconds(10);
 
@@ -139,10 +140,10 @@ public final class MembershipView {
     }
 
     /**
-     * Return whether a member can be treated as permanently down: it was present and has
-     * left, or it has been unknown for so long that it must have left before this member
-     * joined. A newly encountered holder is not down, because its claims may arrive
-     * before its hello message.
+     * Return whether a member can be treated as permanently down. That is the case if it
+     * was present and has left, or if it has been unknown for so long that it must have
+     * left before this member joined. A member that was only just seen in a claim is not
+     * down, because its claims may arrive before its hello message.
      */
     public boolean isDown(MemberId id, Instant now) {
         return !isPresent(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE));
@@ -164,8 +165,9 @@ public final class MembershipView {
     }
 
     /**
-     * Return whether a member was lost after the given time without a goodbye message and
-     * may return with its state, because no other member has taken its address.
+     * Return whether a member that disappeared after the given time may return with its
+     * state. That is assumed if it sent no goodbye message and no other member has taken
+     * its address.
      */
     public boolean missesMember(Instant since) {
         return this.departures.hasLostMember(since, this.roster::hasSuccessor);
@@ -214,9 +216,9 @@ public final class MembershipView {
     }
 
     /**
-     * Update the list of nodes. After a cluster merge the local node has a new name, and
-     * all members must introduce themselves again.
-     * @return whether a merge occurred
+     * Update the list of nodes. When the sides of a partition merge, the local node may
+     * get a new name. All members must then introduce themselves again.
+     * @return whether such a merge occurred
      */
     public boolean nodes(CoordinatorInput.NodesChanged signal, Instant at) {
         SequencedSet<String> now = new LinkedHashSet<>(signal.nodes());
@@ -236,7 +238,8 @@ public final class MembershipView {
             Member member = this.byNode.remove(node);
             if (member != null && !merged) {
                 if (member.isLeaving()) {
-                    // The member was about to send its goodbye message.
+                    // Treat this as a graceful exit: the member was about to send its
+                    // goodbye message.
                     goodbye(member.id());
                 }
                 this.departures.add(member.id(), at);
@@ -248,7 +251,7 @@ public final class MembershipView {
 
     /**
      * Account for nodes that left before introducing themselves. Such a node may have run
-     * a member, so it counts toward the largest membership. A node that was silent for a
+     * a member, so it counts toward {@link #maxMembers()}. A node that was silent for a
      * long time is assumed to have run none.
      */
     private void missSilent(Set<String> now, Instant at) {
@@ -263,8 +266,8 @@ public final class MembershipView {
 
     /**
      * Return whether a node that joined before this member has left without introducing
-     * itself. It may have known more than this member and, if it was only paused, may
-     * continue elsewhere.
+     * itself. That node may know a voter set that this member does not. If it was only
+     * paused, it may continue on another side of a partition.
      */
     public boolean hasMissedOlderNode() {
         return !this.missedOlderNodes.isEmpty();

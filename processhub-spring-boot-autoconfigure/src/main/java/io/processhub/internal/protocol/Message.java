@@ -41,9 +41,11 @@ public sealed interface Message
      * @param member the sender
      * @param reply whether this is a reply to another hello, and so needs no reply
      * @param knowsVoters whether the sender knows the voter set, or knows that one exists
-     * @param missesMember whether the sender has lost a member that may return
-     * @param informed whether the sender has all records that existed when it joined
-     * @param profile the sender's settings and pause state
+     * @param missesMember whether the sender has lost contact with a member that may
+     * return
+     * @param informed whether the sender has all registry records that existed when it
+     * joined
+     * @param profile the sender's settings, and whether moves are paused
      */
     record Hello(Member member, boolean reply, boolean knowsVoters, boolean missesMember, boolean informed,
             MemberProfile profile) implements Message {
@@ -102,9 +104,9 @@ public sealed interface Message
     }
 
     /**
-     * A request to the holder of a child to hand it over.
+     * A request to the member that runs a child to hand the child over.
      *
-     * @param epoch the epoch of the holder's claim
+     * @param epoch the epoch of that member's claim
      */
     record MoveChild(ChildKey key, long epoch, MemberId target) implements Message {
     }
@@ -112,7 +114,8 @@ public sealed interface Message
     /**
      * An operator command that the sender forwards to the affected member.
      *
-     * @param member the affected member; a successor of that member ignores the command
+     * @param member the affected member; a member that has since replaced it ignores the
+     * command
      * @param weight the new weight, for {@link Operation#WEIGHT}
      */
     record Operate(MemberId member, Operation operation, double weight) implements Message {
@@ -138,7 +141,8 @@ public sealed interface Message
     }
 
     /**
-     * A request to poll soon those child sources for which the receiver is responsible.
+     * A request that the receiver poll its child sources soon. It applies only to the
+     * sources for which the receiver is responsible.
      */
     record Refresh() implements Message {
     }
@@ -213,14 +217,14 @@ public sealed interface Message
         /**
          * The latest takeover of a child.
          *
-         * @param epoch epoch of the claim that was lost
-         * @param crashes members that were lost in a row while running the child; 0 if it
-         * is no longer a suspect
+         * @param epoch the epoch of the claim that was lost
+         * @param crashes how many members in a row were lost while running the child; 0
+         * if the child is no longer suspected of crashing them
          * @param lost the member that held the claim
          * @param taker the member that took the claim or freed it
-         * @param survivedMillis time from the previous takeover to the crash; 0 if
+         * @param survivedMillis the time from the previous takeover to the crash; 0 if
          * unknown
-         * @param ageMillis time since the takeover
+         * @param ageMillis the time since the takeover
          */
         public record Takeover(ChildKey key, long startId, long epoch, int crashes, MemberId lost, MemberId taker,
                 long survivedMillis, long ageMillis) {
@@ -232,7 +236,7 @@ public sealed interface Message
     record Load(MemberId member, double load) implements Message {
     }
 
-    /** Registry records from the sender's view. */
+    /** Records from the sender's copy of the registry. */
     record Records(List<ChildRecord> records) implements Message {
 
         public Records {
@@ -252,11 +256,12 @@ public sealed interface Message
     }
 
     /**
-     * A digest of the sender's view. The receiver responds with its records in the
-     * buckets that differ.
+     * Checksums of the sender's copy of the registry, with one checksum for each group of
+     * records (bucket). The receiver responds with its records in the buckets whose
+     * checksums differ.
      *
      * @param replyTo the requesting node
-     * @param buckets see {@code RegistryView.digest()}
+     * @param buckets the checksums; see {@code RegistryView.digest()}
      * @param reply whether this is a reply to another digest, so that the receiver does
      * not send its own
      */
@@ -268,11 +273,12 @@ public sealed interface Message
     }
 
     /**
-     * A request from a member that has just joined for all records in the buckets that
+     * A request for the registry records that a newly joined member lacks. As for a
+     * {@link Digest}, the receiver responds with all groups of records whose checksums
      * differ.
      *
      * @param replyTo the requesting node
-     * @param buckets see {@code RegistryView.digest()}
+     * @param buckets the checksums; see {@code RegistryView.digest()}
      */
     record SyncRequest(String replyTo, List<Long> buckets) implements Message {
 

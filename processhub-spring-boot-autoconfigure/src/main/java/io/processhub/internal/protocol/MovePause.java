@@ -3,7 +3,8 @@ package io.processhub.internal.protocol;
 /**
  * An operator's request to pause or resume the moves of running children on all members.
  *
- * @param number greater for a later request, or 0 if there has been none
+ * @param number orders the requests, with the most recent having the greatest number; 0
+ * if there has been no request
  * @param on whether moves are paused
  */
 public record MovePause(long number, boolean on) {

@@ -12,8 +12,9 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 
 /**
- * Collects the effects of one loop iteration. Records to publish, and start responses for
- * the same request, are combined into batches.
+ * Collects the {@link Effect actions} that one iteration of the event loop requests.
+ * Registry records to publish are combined into batches, as are responses to the same
+ * start request.
  */
 public final class Outbox {
 
@@ -58,12 +59,12 @@ public final class Outbox {
     }
 
     /**
-     * Remove and return all effects since the last call. Records come first, so that a
-     * member that receives a response or a goodbye message already has the records that
-     * it refers to. Start responses come next, so that they are sent together with the
-     * records.
-     * @param publisher creates the effects that publish records; called only if there are
-     * any
+     * Remove and return all actions that were collected since the last call. Registry
+     * records come first, so that a member that receives a response or a goodbye message
+     * already has the records that it refers to. Start responses come next, so that they
+     * are sent together with the records.
+     * @param publisher creates the actions that publish records; called only if there are
+     * records
      */
     public List<Effect> take(Function<List<ChildRecord>, List<Effect>> publisher) {
         List<Effect> taken = new ArrayList<>();

@@ -38,7 +38,8 @@ public sealed interface RegistryCommand {
      *
      * @param startId the ID of the start request, which is stored in the record
      * @param freshEpoch the epoch for a child that has no record
-     * @param unlessStopped whether a tombstone also prevents the creation
+     * @param unlessStopped whether the record of a stopped child also prevents the
+     * creation
      */
     record Create(ChildSpec spec, long startId, MemberId member, Role role, long freshEpoch,
             boolean unlessStopped) implements RegistryCommand {
@@ -62,10 +63,10 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Takes a claim that is free, or whose holder is down.
+     * Takes a claim that is free, or that belongs to a member that is down.
      *
      * @param expectedEpoch the epoch of the record on which the decision was based
-     * @param downHolders the holders whose claims are no longer valid
+     * @param downHolders the members whose claims are no longer valid
      * @param copies the maximum number of claims for the child
      * @param minEpoch the minimum epoch of the new claim
      * @param error the error text of the new claim
@@ -101,13 +102,14 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Atomically transfers a claim to another member with the next epoch. A parked child
-     * gets another attempt on that member.
+     * Atomically transfers a claim to another member and increases its epoch. A parked
+     * child gets another attempt on that member.
      *
-     * @param member the holder, which has stopped the child unless this is a hot move
-     * @param epoch the epoch of the holder's claim
-     * @param target the new holder, which may be the same member, or {@code null} to
-     * release the claim
+     * @param member the member that has the claim; it has already stopped the child,
+     * unless the move lets the two instances overlap
+     * @param epoch the epoch of that member's claim
+     * @param target the member that receives the claim, which may be the same member, or
+     * {@code null} to release the claim
      * @param minEpoch the minimum epoch of the new claim
      */
     record Transfer(ChildKey key, MemberId member, long epoch, @Nullable MemberId target,
@@ -205,12 +207,13 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Changes a child's spec, except for its type. The holders detect the difference when
-     * they reconcile the child.
+     * Changes a child's spec, except for its type. The members that run the child notice
+     * the change the next time that they check the child against its record.
      *
-     * @param revision the new revision of the spec; greater than the revision that the
-     * sender knows, and at least the current time in milliseconds since 1970, so that the
-     * later change wins if both sides of a partition changed the spec
+     * @param revision the new revision of the spec. It must be greater than the revision
+     * that the sender knows. It must also be at least the current time in milliseconds
+     * since 1970, so that the more recent change wins if both sides of a partition
+     * changed the spec.
      */
     record ChangeSpec(ChildSpec spec, long revision) implements RegistryCommand {
 
@@ -225,8 +228,8 @@ public sealed interface RegistryCommand {
                     || current.spec().equals(this.spec) || !current.spec().type().equals(this.spec.type())) {
                 return current;
             }
-            // Retain the version of a recovered record, which tells the member that takes
-            // it over that it was recovered.
+            // Retain the version of a record that was loaded from the durable store. The
+            // member that takes the child over recognizes such a record by its version.
             long version = DurableRecords.isRecovered(current) ? current.version() : current.version() + 1;
             return new ChildRecord(this.spec, current.epoch(), version, current.claims(), current.startId(), 0,
                     this.revision);
@@ -235,7 +238,7 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Marks a child as stopped. The claims remain until their holders have stopped the
+     * Marks a child as stopped. Each claim remains until its member has stopped the
      * child.
      *
      * @param now the current time in milliseconds since 1970; must not be 0
@@ -288,11 +291,12 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Restores a record from a member's view after the map has lost it, or has lost it
-     * and created an older one since. A tombstone is restored unchanged, because the next
-     * {@link Create} raises the epoch by itself.
+     * Restores a record from a member's copy of the registry after the map has lost it.
+     * This also applies if the map has since created a record that is older than the
+     * copy. The record of a stopped child (a tombstone) is restored unchanged, because
+     * the next {@link Create} raises the epoch by itself.
      *
-     * @param childRecord the record from the view
+     * @param childRecord the record from the member's copy
      * @param minEpoch the minimum epoch for a child that should run; greater than any
      * epoch that may have been granted without the sender's knowledge
      */
@@ -308,8 +312,8 @@ public sealed interface RegistryCommand {
             if (current != null && !this.childRecord.isNewerThan(current)) {
                 return current;
             }
-            // Do not raise a tombstone's epoch: it must not supersede a child that was
-            // started on the other side of a partition.
+            // Do not raise the epoch of a stopped child's record: it must not supersede a
+            // child that was started on the other side of a partition.
             if (this.childRecord.isRemoved()) {
                 return this.childRecord;
             }
@@ -343,8 +347,8 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Upper bound of the number of epochs that may have been granted unnoticed before a
-     * record was lost.
+     * The maximum number of epochs that a child is assumed to have received, without this
+     * member's knowledge, before its record was lost.
      */
     long UNSEEN = 1024;
 
@@ -362,8 +366,8 @@ public sealed interface RegistryCommand {
     private static ChildRecord changed(ChildRecord row, long epoch, List<Claim> claims, long removedAt) {
         ChildSpec spec = row.spec();
         if (removedAt != 0 && claims.isEmpty()) {
-            // Tombstones can be numerous and long-lived, so retain only what is needed to
-            // keep the child stopped.
+            // Records of stopped children can be numerous and long-lived, so retain only
+            // what is needed to keep the child stopped.
             spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), Map.of(), null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }

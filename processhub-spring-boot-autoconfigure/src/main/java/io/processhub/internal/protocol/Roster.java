@@ -51,8 +51,8 @@ final class Roster {
     }
 
     /**
-     * Return the member at an address, or the newest one if its predecessor has not been
-     * removed yet.
+     * Return the member at an address. If a restarted member is still listed next to its
+     * replacement, return the replacement.
      */
     @Nullable Member at(String address) {
         Map<String, Member> known = this.byAddress;

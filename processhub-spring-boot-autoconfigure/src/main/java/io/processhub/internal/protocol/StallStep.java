@@ -10,7 +10,7 @@ public enum StallStep {
     /** This member has no quorum. */
     QUORUM("a quorum"),
 
-    /** No member of the cluster has claimed the child, or its active role. */
+    /** No member has claimed the child, or no member has claimed its active replica. */
     OWNER("a member that knows their type and matches their placement to claim them"),
 
     /** A command to the registry map has not succeeded. */
@@ -19,10 +19,10 @@ public enum StallStep {
     /** This member has the claim, but the voters have not granted the child to it. */
     GRANT("the voters' grant"),
 
-    /** The incarnation has not finished its initialization. */
+    /** The child instance has not finished its initialization. */
     START("their state to be loaded and their bean to be created"),
 
-    /** The previous incarnation has not ended. */
+    /** The previous instance of the child has not ended. */
     STOP("their previous incarnation to end");
 
     private final String description;

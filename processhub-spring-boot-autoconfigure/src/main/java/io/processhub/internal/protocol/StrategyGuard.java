@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record StrategyGuard(String kind, Consumer<Effect.LogFailure> failures) {
 
-    /** Create a guard for use on the hub's loop, which reports failures as effects. */
+    /**
+     * Create a guard for use on the hub's event loop. It adds failures to the outbox,
+     * from which they are logged.
+     */
     public StrategyGuard(String kind, Outbox outbox) {
         this(kind, (Consumer<Effect.LogFailure>) outbox::add);
     }

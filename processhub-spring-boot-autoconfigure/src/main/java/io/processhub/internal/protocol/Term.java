@@ -3,9 +3,11 @@ package io.processhub.internal.protocol;
 import java.util.Comparator;
 
 /**
- * The unique version of a {@link VoterSet}. Later voter sets have greater terms.
+ * The unique version of a {@link VoterSet}. Each voter set has a greater term than the
+ * set that it replaces.
  *
- * @param ballot increases each time a member starts a new attempt to change the voter set
+ * @param ballot the Paxos ballot number, which increases each time a member starts a new
+ * attempt to change the voter set
  * @param leader the address of that member, which breaks ties between equal ballots
  * @param index the number of changes that the member has made under this ballot
  */
@@ -27,7 +29,7 @@ public record Term(long ballot, String leader, int index) implements Comparable<
         return compareTo(other) > 0;
     }
 
-    /** Return the first term of this term's ballot. */
+    /** Return the term with the same ballot and leader, and with index 0. */
     public Term first() {
         return (this.index == 0) ? this : new Term(this.ballot, this.leader, 0);
     }

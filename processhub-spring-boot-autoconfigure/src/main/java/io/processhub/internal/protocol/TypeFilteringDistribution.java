@@ -38,7 +38,10 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         return groups;
     }
 
-    /** Return the group for a type. Types that the same members have share a group. */
+    /**
+     * Return the group for a type. Types that are available on the same members share a
+     * group.
+     */
     private static Group group(String type, List<Member> members, List<Group> groups) {
         List<Member> able = members.stream().allMatch((member) -> member.knows(type)) ? members
                 : members.stream().filter((member) -> member.knows(type)).toList();
@@ -49,7 +52,10 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
         });
     }
 
-    /** A context restricted to the given members and the children that they can run. */
+    /**
+     * A {@link DistributionContext} that is restricted to the given members and the
+     * children that they can run.
+     */
     private record RestrictedContext(List<Member> members, DistributionContext context) implements DistributionContext {
 
         @Override
@@ -110,7 +116,10 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
                 (spec) -> "no member that accepts children has its type '" + spec.type() + "'");
     }
 
-    /** Call the strategy for each group that has members; strategies may rely on that. */
+    /**
+     * Call the strategy once for each group. Groups without members are not passed to it,
+     * because strategies may rely on having at least one member.
+     */
     private static <T> Map<ChildKey, T> perGroup(List<Group> groups, Function<Group, Map<ChildKey, T>> call,
             Function<ChildSpec, T> withoutMembers) {
         Map<ChildKey, T> results = new LinkedHashMap<>();

@@ -14,14 +14,13 @@ import org.jspecify.annotations.Nullable;
  * The members that vote, and the number of votes that form a quorum.
  *
  * @param term the version of this voter set
- * @param voters the addresses of the voters, each with its admission term (the term in
- * which it was added)
- * @param admitted the member that was added at each address; any other member at that
- * address must first learn what its predecessor accepted
+ * @param voters the addresses of the voters, each with the term in which it was added
+ * @param admitted the member that was added at each address; a member that replaces it at
+ * that address must first learn which voter sets it accepted
  * @param quorum the number of votes required, which is more than half of the voters
  * @param resizedTo the cluster size that an operator has set, or 0 if none was set
- * @param floor the value that every epoch granted from now on must exceed, because all
- * voters that knew the earlier epochs may have been lost
+ * @param floor the lower limit for epochs, which every epoch granted from now on must
+ * exceed; needed because all voters that knew the earlier epochs may have been lost
  */
 public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String, MemberId> admitted, int quorum,
         int resizedTo, long floor) {
@@ -35,7 +34,7 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
      * Create a voter set that is managed by an arbiter. Its quorum consists of all
      * voters.
      * @param number the number of the {@link ArbiterRecord}
-     * @param voters the voters, each with its admission term
+     * @param voters the voters, each with the term in which it was added
      */
     public static VoterSet arbitrated(long number, SequencedMap<MemberId, Term> voters, long floor) {
         LinkedHashMap<String, Term> terms = new LinkedHashMap<>();
@@ -58,15 +57,15 @@ public record VoterSet(Term term, SequencedMap<String, Term> voters, Map<String,
 
     /**
      * Return the term in which a member was added, or {@code null} if it is not a voter.
-     * A restarted member votes in place of its predecessor at the same address, except
-     * under an arbiter, where only the exact member that was added is a voter.
+     * A restarted member normally votes in place of the previous member at its address.
+     * With an arbiter, only the exact member that was added is a voter.
      */
     public @Nullable Term admission(MemberId member) {
         return (isArbitrated() && !hasAdmitted(member)) ? null : this.voters.get(member.address());
     }
 
     /**
-     * Return whether this exact member was added, rather than a predecessor at its
+     * Return whether this exact member was added, rather than a previous member at its
      * address.
      */
     public boolean hasAdmitted(MemberId member) {

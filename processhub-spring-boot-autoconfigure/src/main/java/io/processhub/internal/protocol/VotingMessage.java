@@ -50,9 +50,9 @@ public sealed interface VotingMessage extends Message {
      * @param contested the children that another member holds, with the epoch that the
      * voter knows
      * @param status the voter's status
-     * @param lease the voter's own lease duration, for which it reserves a silent
-     * holder's children (plus a margin for clock drift); may differ between members
-     * during a rolling change of the setting
+     * @param lease the voter's own lease duration, which may differ between members
+     * during a rolling deployment. The voter reserves a silent member's children for this
+     * long, plus a margin for clock drift.
      */
     record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
             VoterStatus status, Duration lease) implements VotingMessage {
@@ -66,14 +66,18 @@ public sealed interface VotingMessage extends Message {
      * The status that a voter includes in its responses.
      *
      * @param term the term of its voter set
-     * @param promised the first term of the ballot below which it rejects proposals
-     * @param voterSet its voter set, if that is later than the requester's
+     * @param promised the Paxos ballot that it has promised; it rejects proposals with a
+     * lower ballot
+     * @param voterSet its voter set, if that is newer than the requester's
      * @param knowledge how much it knows of the grants made before this voter set
      */
     record VoterStatus(Term term, Term promised, @Nullable VoterSet voterSet, Knowledge knowledge) {
     }
 
-    /** How much a voter knows of earlier grants, in ascending order. */
+    /**
+     * How much a voter knows of past grants. The constants are ordered from least to
+     * most.
+     */
     enum Knowledge {
 
         /** The voter was restarted and has lost its grants, so it cannot vote yet. */
@@ -164,17 +168,17 @@ public sealed interface VotingMessage extends Message {
     }
 
     /**
-     * The holder of a child ({@code null} if it was released) and the highest epoch
-     * granted.
+     * The member for which a child is reserved ({@code null} if the child was released)
+     * and the highest epoch granted.
      */
     record Grant(ChildKey key, long epoch, @Nullable MemberId holder) {
     }
 
     /**
-     * The Paxos prepare request: the receiver should promise to reject proposals older
-     * than this ballot.
+     * The Paxos prepare request: the receiver should promise to reject proposals with a
+     * lower ballot than this one.
      *
-     * @param latest the latest voter set that the sender knows and intends to succeed, or
+     * @param latest the latest voter set that the sender knows and intends to replace, or
      * {@code null} if it knows none
      */
     record Prepare(String replyTo, Term ballot, @Nullable VoterSet latest) implements VotingMessage {

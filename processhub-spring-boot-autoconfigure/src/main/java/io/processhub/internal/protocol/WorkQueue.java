@@ -9,9 +9,9 @@ import java.util.SequencedSet;
 import io.processhub.ChildKey;
 
 /**
- * The children that need to be reconciled, without duplicates. Events only add children
- * to this queue. The action to take is derived from the child's state when it is
- * reconciled.
+ * The children that need to be checked and, if necessary, started, stopped or moved. Each
+ * child is queued at most once. Events only add children to this queue. The action to
+ * take is derived from the child's state when its turn comes.
  */
 public final class WorkQueue {
 

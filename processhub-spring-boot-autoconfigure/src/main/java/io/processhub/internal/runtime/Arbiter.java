@@ -8,8 +8,8 @@ import io.processhub.internal.protocol.Effect;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to an arbiter outside the cluster. The arbiter stores one record for each hub,
- * which lists the voters.
+ * Provides access to an arbiter outside the cluster, such as the application's database.
+ * For each hub, the arbiter stores one record that lists the voters.
  */
 @FunctionalInterface
 public interface Arbiter {

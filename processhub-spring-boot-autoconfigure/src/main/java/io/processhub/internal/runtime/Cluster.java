@@ -6,7 +6,10 @@ import java.util.Map;
 
 import io.processhub.internal.protocol.Message;
 
-/** Port to the cluster, which provides the list of nodes and messaging between them. */
+/**
+ * Provides the list of the cluster's nodes (Hazelcast instances) and messaging between
+ * them.
+ */
 public interface Cluster {
 
     /**

@@ -5,11 +5,14 @@ import org.springframework.util.StringUtils;
 /** Describes application exceptions, even if their {@code toString()} method fails. */
 public final class FailureText {
 
-    /** Limits the depth, because a chain of causes can be cyclic. */
+    /**
+     * The maximum number of causes to follow, because a chain of causes can be cyclic.
+     */
     private static final int MAX_CAUSES = 50;
 
     /**
-     * Limits the length: the text is sent to other members and may embed a lot of data.
+     * The maximum length of a description. The text is sent to other members, and an
+     * exception message may contain a lot of data.
      */
     private static final int MAX_LENGTH = 10_000;
 

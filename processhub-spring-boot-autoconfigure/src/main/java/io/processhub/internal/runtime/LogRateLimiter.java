@@ -34,7 +34,7 @@ public final class LogRateLimiter {
         return next(List.of(what, Arrays.hashCode(failure.getStackTrace())), now);
     }
 
-    /** Decide the same for a failure that has no exception. */
+    /** Record a failure that has no exception, and decide whether to log it. */
     public synchronized @Nullable String next(Object what, long now) {
         int place = what.hashCode();
         LastLogged last = this.lastLogged.get(place);

@@ -14,8 +14,9 @@ public final class LogText {
     private static final Pattern IN_LINE = Pattern.compile(CONTROL);
 
     /**
-     * Allows line breaks before lines that cannot be mistaken for a new log entry: those
-     * that are indented or start like a line of a stack trace.
+     * Matches the characters to escape in multi-line text. A line break is left alone if
+     * the next line cannot be mistaken for a new log entry, because it is indented or
+     * starts like a line of a stack trace.
      */
     private static final Pattern IN_LINES = Pattern
         .compile("(?![\\n\\t])" + CONTROL + "|\\n(?![ \\t\\n]|Caused by: |\\z)");
@@ -30,7 +31,8 @@ public final class LogText {
     }
 
     /**
-     * A fast path that avoids the pattern, because every child's thread name is checked.
+     * Return whether the text is printable ASCII and so needs no escaping. This is faster
+     * than the pattern, which matters because every child's thread name is checked.
      */
     private static boolean isPlain(String text) {
         for (int i = 0; i < text.length(); i++) {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 
 /**
  * Provides eight hexadecimal digits that distinguish this machine from another one with
- * the same address. They are included in boot IDs when a restarted member must be able to
- * prove that its predecessor is dead.
+ * the same address. A member includes them in its boot ID if it must be able to prove,
+ * after a restart, that the previous member at its address is dead.
  */
 public final class MachineFingerprint {
 
@@ -23,8 +23,8 @@ public final class MachineFingerprint {
     }
 
     /**
-     * Return the host name. The file is preferred, because the JDK may perform a network
-     * lookup that takes seconds.
+     * Return the host name. It is read from the Linux kernel's file if possible, because
+     * the JDK may perform a network lookup that takes seconds.
      */
     private static String name() {
         try {

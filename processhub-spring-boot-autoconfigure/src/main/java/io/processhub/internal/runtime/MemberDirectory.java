@@ -4,9 +4,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * Port to an external directory, such as a service registry, in which members find each
- * other before they are connected. Implementations are thread-safe, and a lookup may
- * block until the directory responds.
+ * An external directory, such as a service registry, in which members find each other
+ * before they are connected. Implementations are thread-safe, and a lookup may block
+ * until the directory responds.
  */
 public interface MemberDirectory {
 

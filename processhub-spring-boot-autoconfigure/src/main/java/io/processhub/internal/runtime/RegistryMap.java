@@ -12,8 +12,8 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port to the registry map, which records what should run and which members may run it.
- * The map is shared by all nodes and has backups.
+ * The distributed map that stores the registry: which children should run and which
+ * members may run them. The map is shared by all nodes and has backups.
  */
 public interface RegistryMap {
 
@@ -29,9 +29,10 @@ public interface RegistryMap {
     CompletionStage<List<@Nullable ChildRecord>> apply(List<RegistryCommand> commands);
 
     /**
-     * Compare the records that are stored on this node with the view. Never blocks the
-     * caller.
-     * @param expiredBefore the time before which tombstones have expired
+     * Compare the records that are stored on this node with the member's local copy of
+     * the registry. Never blocks the caller.
+     * @param expiredBefore the time before which tombstones (records of stopped children)
+     * have expired
      * @param others further nodes whose records are compared
      */
     CompletionStage<CoordinatorInput.Scanned> scan(RegistryView view, Instant expiredBefore, Set<String> others);

@@ -18,8 +18,8 @@ public final class StartupWait implements AutoCloseable {
     private static final Duration LONG = Duration.ofSeconds(10);
 
     /**
-     * The thread may swallow an interrupt and block again, so it is interrupted
-     * repeatedly.
+     * How often the waiting thread is interrupted at most. One interrupt is not enough,
+     * because the thread may swallow it and block again.
      */
     private static final int MAX_INTERRUPTS = 100;
 

@@ -26,7 +26,9 @@ public sealed interface StateCommand {
         return 64;
     }
 
-    /** Opens the state for a claim, and returns it. */
+    /**
+     * Reads the state for a claim. From then on, writes under lower epochs are rejected.
+     */
     record Open(StateClaim claim) implements StateCommand {
 
         @Override
@@ -65,7 +67,7 @@ public sealed interface StateCommand {
 
     }
 
-    /** Deletes the state, unless a later epoch has opened it. */
+    /** Deletes the state, unless a claim with a higher epoch has opened it. */
     record Forget(ChildKey key, long epoch) implements StateCommand {
 
         @Override

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that is stored for a child in one atomic write: its serialized state, its
- * alarm, and the replies to calls with an idempotency key. Uses no clock, so the
- * simulation can run it. Not thread-safe.
+ * alarm, and the replies to calls with an idempotency key. This class reads no clock, so
+ * that simulation tests can use it. It is not thread-safe.
  * <p>
  * A state without an alarm or replies is stored unchanged, as in earlier versions.
- * Otherwise the bytes are: {@link #MAGIC}, the alarm time, the eviction mark, the state,
- * and the replies from oldest to newest.
+ * Otherwise the bytes are: {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the
+ * state, and the replies from oldest to newest.
  */
 public final class StateEnvelope {
 
@@ -35,7 +35,10 @@ public final class StateEnvelope {
 
     public static final Duration RETENTION = Duration.ofHours(24);
 
-    /** The last byte is the format version. */
+    /**
+     * The prefix that distinguishes an envelope from a plain state. Its last byte is the
+     * format version.
+     */
     private static final byte[] MAGIC = { 0, 'P', 'H', 'S', 'T', 'A', 'T', 1 };
 
     private static final long NONE = Long.MIN_VALUE;
@@ -189,9 +192,9 @@ public final class StateEnvelope {
     }
 
     /**
-     * Return whether the receipt of a call that was first sent at this time may have been
-     * evicted. A retry carries the time of its first attempt, so clock skew between
-     * callers cannot produce a false negative.
+     * Return whether the {@link Receipt} of a call that was first sent at the given time
+     * may have been evicted. A retry carries the time of its first attempt, so clock skew
+     * between callers cannot hide an eviction.
      */
     public boolean mayHaveEvicted(long sentAt) {
         return sentAt <= this.evictedUpTo;

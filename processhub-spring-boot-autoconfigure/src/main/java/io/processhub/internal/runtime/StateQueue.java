@@ -18,18 +18,24 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches state commands, which normally belong to one partition. One batch is in flight
- * at a time, and commands that arrive meanwhile form the next batch. A single command is
- * therefore sent immediately, and many moving children share one operation. A batch whose
- * response is lost delays the next one only for a limited time. This class is thread-safe
- * and never blocks.
+ * Batches state commands, which normally belong to one Hazelcast partition. One batch is
+ * in flight at a time, and commands that arrive meanwhile form the next batch. A single
+ * command is therefore sent immediately, and many moving children share one operation. A
+ * batch whose response is lost delays the next one only for a limited time. This class is
+ * thread-safe and never blocks.
  */
 public final class StateQueue {
 
-    /** Limits how long one batch occupies its partition. */
+    /**
+     * The maximum size of a batch, so that one batch does not block its Hazelcast
+     * partition for long.
+     */
     private static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    /** Keeps the parameters of one SQL statement within every database's limit. */
+    /**
+     * The maximum number of commands in a batch, so that one SQL statement stays within
+     * every database's parameter limit.
+     */
     private static final int MAX_COMMANDS = 1000;
 
     private final Duration batchTimeout;

@@ -8,13 +8,13 @@ import io.processhub.ChildKey;
 import io.processhub.runtime.StoredState;
 
 /**
- * Port to the state of children, with one entry per child. The store is shared by all
- * nodes and has backups. Once a claim has opened an entry, all claims with lower epochs
- * are fenced.
+ * Stores the state of children, with one entry per child. The store is shared by all
+ * nodes and has backups. Once an entry has been {@link #open opened} for a claim, the
+ * store rejects all claims with lower epochs.
  * <p>
  * Implementations are thread-safe and never block. Each operation fails after a timeout,
- * but may still be applied later. Stages may be completed on threads that must not be
- * blocked.
+ * but may still be applied later. The returned stages may be completed on threads that
+ * must not be blocked.
  */
 public interface StateStore {
 
@@ -53,7 +53,10 @@ public interface StateStore {
         return List.of();
     }
 
-    /** Delete the state of a stopped child, unless a later epoch has opened it. */
+    /**
+     * Delete the state of a stopped child, unless a claim with a higher epoch has opened
+     * it.
+     */
     CompletionStage<?> delete(ChildKey key, long epoch);
 
     /** The epoch and version of an entry. */

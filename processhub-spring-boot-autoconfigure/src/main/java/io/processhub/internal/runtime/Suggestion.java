@@ -23,7 +23,10 @@ public final class Suggestion {
             .orElse("");
     }
 
-    /** Allow a distance of at least two, which is the cost of swapping two letters. */
+    /**
+     * Return whether two words are similar enough for a suggestion. The limit for the
+     * edit distance is at least two, which is the cost of swapping two letters.
+     */
     private static boolean isLike(String given, String word) {
         int distance = distance(given, word);
         return distance < word.length() && distance <= Math.max(2, Math.max(given.length(), word.length()) / 3);

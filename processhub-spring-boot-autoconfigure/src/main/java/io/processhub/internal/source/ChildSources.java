@@ -49,7 +49,8 @@ public final class ChildSources implements HubListener {
      * @param configured the children listed in {@code processhub.children}
      * @param sources supplies the source beans by name; lazy, because they may depend on
      * the hub
-     * @param events notified when a poll fails or its removals are withheld
+     * @param events notified when a poll fails, or when children that a source no longer
+     * returns are not stopped yet
      */
     public ChildSources(List<ChildSpec> configured, Supplier<Map<String, ChildSource>> sources, ChildTypes types,
             SourceSettings settings, HubListener events) {
@@ -92,7 +93,8 @@ public final class ChildSources implements HubListener {
     }
 
     /**
-     * Poll a source soon and report the result, unless this member does not poll it.
+     * Poll a source soon and report the result to the listener. Nothing is reported if
+     * another member is responsible for polling the source.
      * @param request identifies the request, which may be repeated
      */
     public void poll(String source, long request, PollListener listener) {

@@ -121,7 +121,9 @@ public final class ConfiguredChildrenStarter {
     }
 
     /**
-     * Wait here, because a waiting start request would miss stops made in the meantime.
+     * Wait for a quorum before sending the start request. If the request itself waited,
+     * it would miss children that are stopped in the meantime, and would start them
+     * again.
      */
     private void awaitQuorum() throws InterruptedException {
         while (this.hub.isAlive() && !this.hub.quorum().held()) {
@@ -146,7 +148,8 @@ public final class ConfiguredChildrenStarter {
 
     private void attempt() {
         try {
-            // The registry knows of stops that occurred after the store was queried.
+            // With a store, also skip the children that the registry lists as stopped.
+            // They may have been stopped after the store was queried.
             take(this.starter.start(List.copyOf(this.open.values()), this.store != null).join());
         }
         catch (NoQuorumException ex) {

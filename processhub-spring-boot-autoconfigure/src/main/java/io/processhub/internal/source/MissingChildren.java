@@ -13,15 +13,23 @@ import io.processhub.ChildKey;
  */
 final class MissingChildren {
 
-    /** The number of consecutive polls that confirm a removal. */
+    /**
+     * The number of consecutive polls from which a child must be missing before a
+     * doubtful removal is applied.
+     */
     static final int CONFIRMATIONS = 3;
 
     /**
-     * Up to this many children, removing a large share does not suggest a wrong result.
+     * A source with at most this many children may remove any share of them at once. With
+     * so few children, a large share does not suggest a wrong result.
      */
     private static final int SMALL_SET = 10;
 
-    /** Refreshes in quick succession must not confirm a table that is being reloaded. */
+    /**
+     * How long a child must be missing before its removal is confirmed. Otherwise,
+     * several refreshes in quick succession could stop the children of a database table
+     * that is only being reloaded.
+     */
     private static final Duration MIN_ABSENCE = Duration.ofSeconds(5);
 
     private final SourceSettings settings;
@@ -61,8 +69,9 @@ final class MissingChildren {
     }
 
     /**
-     * Return the time until the next poll, which is shortened if a removal has enough
-     * confirmations and waits only for {@link #MIN_ABSENCE}.
+     * Return the time until the next poll. It is shorter than the poll interval if a
+     * child has been missing from enough polls and only {@link #MIN_ABSENCE} has yet to
+     * elapse.
      */
     long nanosUntilNextPoll(long nowNanos) {
         return this.absences.values()

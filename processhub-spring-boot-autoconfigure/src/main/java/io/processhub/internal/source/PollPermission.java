@@ -8,7 +8,10 @@ interface PollPermission {
     /** Return whether this member is the one that polls the source. */
     boolean isHeld();
 
-    /** Return whether to start missing children and adopt children without a source. */
+    /**
+     * Return whether to start the returned children that do not exist, and to assign
+     * existing ones that belong to no source to this source.
+     */
     default boolean starts() {
         return true;
     }

@@ -24,7 +24,10 @@ final class PollerElection {
         return this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
     }
 
-    /** A source bean is polled by the oldest member of the oldest application version. */
+    /**
+     * Return the permission to poll a source bean. It belongs to the oldest member of the
+     * oldest application version.
+     */
     PollPermission ofApplication(String source) {
         return () -> {
             Member poller = pollers().get(source);
@@ -42,8 +45,9 @@ final class PollerElection {
     }
 
     /**
-     * The configuration is polled by the oldest member of the newest application version.
-     * Missing children are left to {@link ConfiguredChildrenStarter}.
+     * Return the permission to apply {@code processhub.children}. It belongs to the
+     * oldest member of the newest application version. It does not include starting
+     * missing children, which {@link ConfiguredChildrenStarter} does.
      * @param stopUnlisted whether to stop children that no member lists any more
      */
     PollPermission ofConfiguration(boolean stopUnlisted) {

@@ -48,13 +48,22 @@ final class SourceLoop {
     /** The maximum number of children in one request. */
     private static final int BATCH = 1000;
 
-    /** Limits the requests that queue up for a blocked source. Senders retry. */
+    /**
+     * The maximum number of refresh requests that wait for a blocked source. Further
+     * requests are dropped, and their senders retry.
+     */
     private static final int MAX_REQUESTS = 10_000;
 
-    /** Changes this recent may not have reached the member that waits for a refresh. */
+    /**
+     * How long a changed child is listed in refresh responses. Within this time, the
+     * change may not have reached the member that requested the refresh.
+     */
     private static final Duration RECENT = Duration.ofSeconds(30);
 
-    /** Limits the size of a refresh response. Older changes were published earlier. */
+    /**
+     * The maximum number of changed children in a refresh response. The oldest changes
+     * are omitted, because they were published first.
+     */
     private static final int MAX_REPORTED = 1000;
 
     private final String name;
@@ -73,17 +82,20 @@ final class SourceLoop {
 
     private final Consumer<ProcessHubEvent> events;
 
-    /** Holds a permit for each request to poll early. */
+    /** Holds a permit for each request to poll before the interval has elapsed. */
     private final Semaphore wakeUps = new Semaphore(1);
 
     private final Thread thread;
 
-    /** Children stopped for a type change, which only this loop will start again. */
+    /**
+     * Children that were stopped because their type changed. Only this loop will start
+     * them again.
+     */
     private final Set<ChildKey> retyped = new HashSet<>();
 
     private final MissingChildren missing;
 
-    /** Refreshes that wait for the next poll, by the number of the request. */
+    /** Refresh requests that wait for the next poll, by request number. */
     private final Map<Long, ChildSources.PollListener> requests = new ConcurrentHashMap<>();
 
     /** When children were last started, changed or stopped, oldest first. */
@@ -126,7 +138,7 @@ final class SourceLoop {
 
     }
 
-    /** Request an early poll, without waiting for it. */
+    /** Request a poll before the interval has elapsed, without waiting for it. */
     void wake() {
         this.wakeUps.release();
     }
@@ -163,7 +175,8 @@ final class SourceLoop {
                     respond(waiting, pollSafely());
                 }
                 else {
-                    // The senders repeat their requests to the member that polls.
+                    // Drop the refresh requests. Their senders repeat them to the member
+                    // that polls the source.
                     this.requests.keySet().removeAll(waiting.keySet());
                     this.missing.reset();
                     resolved();
@@ -286,7 +299,8 @@ final class SourceLoop {
         StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
         int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
             errors.addAll(result.errors());
-            // The type change is complete, so a later stop must not be undone.
+            // The type change is complete. Stop tracking these children, so that this
+            // loop does not restart one that is stopped afterward.
             this.retyped.removeAll(result.started().keySet());
             result.errors()
                 .stream()
@@ -308,7 +322,8 @@ final class SourceLoop {
             wake();
             return Outcome.UNFINISHED;
         }
-        // A child with invalid arguments must not fail the refreshes of all others.
+        // Consider only transient errors. A child with invalid arguments must not make
+        // every refresh of its source fail.
         return errors.stream()
             .filter(SourceLoop::isTransient)
             .findFirst()
@@ -339,7 +354,7 @@ final class SourceLoop {
                             + " s, longer than processhub.sources.interval, so its result may be out of date"
                     : "the source returned " + (all - gone.size()) + " of its " + all
                             + " children, so more are missing than processhub.sources.max-stopped-share allows";
-            String next = (this.settings.maxStoppedShare() == 0) ? "; stop them manually to confirm"
+            String next = (this.settings.maxStoppedShare() == 0) ? "; stop the missing children manually"
                     : "; a child is stopped when it is missing from " + MissingChildren.CONFIRMATIONS
                             + " polls in a row";
             reportProblem(all, candidates.size() - stoppable.size(), reason + next, null);
@@ -352,7 +367,10 @@ final class SourceLoop {
         this.reported = "";
     }
 
-    /** Report a failed poll or withheld stops, when the problem begins or changes. */
+    /**
+     * Report that a poll failed or that missing children are not stopped yet. The log
+     * message and the event are repeated only if the problem changes.
+     */
     private void reportProblem(int all, int missing, String reason, @Nullable Throwable failure) {
         this.problem = (failure != null) ? "The poll failed: " + failure
                 : missing + " children are not stopped yet: " + reason;

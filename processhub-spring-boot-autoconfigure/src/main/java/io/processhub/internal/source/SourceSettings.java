@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * The settings for polling child sources.
  *
- * @param interval the time between two polls; removals in a slower result need
- * confirmation
+ * @param interval the time between two polls; if a poll takes longer than this, further
+ * polls must confirm its removals
  * @param maxStoppedShare the largest share of a source's children that one poll may stop
- * without confirmation, from 0 to 1
+ * without confirmation by further polls, from 0 to 1
  * @param stopUnlisted whether to stop a configured child when no member lists it any more
  */
 public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted) {
