@@ -18,8 +18,9 @@ import io.processhub.internal.quorum.QuorumStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving side of a migration: prepares the beans of incoming children and notifies
- * the sending member when they are prepared and when they run.
+ * The receiving side of a migration. It creates the beans of incoming children in
+ * advance. It notifies the sending member when a bean is ready, and again when the child
+ * is running.
  */
 final class Arrivals {
 
@@ -73,9 +74,10 @@ final class Arrivals {
     }
 
     /**
-     * Prepare the requested children, waiting for a missing quorum until the given time.
-     * A member that has just joined gains its quorum a moment later, and rejecting the
-     * request would delay the children until the sender's next attempt.
+     * Create the beans of the requested children in advance. If this member has no
+     * quorum, wait for one until the given time. A member that has just joined gains its
+     * quorum a moment later, and rejecting the request would delay the children until the
+     * sender's next attempt.
      */
     private void receive(Message.PrepareChildren prepare, Instant patientUntil) {
         if (this.quorums.isMissing() && this.member.membership().self().isUp()
@@ -173,7 +175,7 @@ final class Arrivals {
         });
     }
 
-    /** Send the responses and notifications collected in this round. */
+    /** Send the responses and notifications collected since the last call. */
     void flush() {
         this.responses.forEach((node, answer) -> this.member.send(node,
                 new Message.ChildrenPrepared(this.member.self(), answer.ready(), answer.failures())));

@@ -38,10 +38,10 @@ enum ChildPhase {
     }
 
     /**
-     * Return the state that the claim of a child in this phase should report.
+     * Return the state that the registry should show for a child in this phase.
      * @param up whether the child's bean has been created
      * @param overdue whether the start or stop is taking longer than expected
-     * @param known the state that the claim currently reports
+     * @param known the state that the registry currently shows
      */
     Claim.State reported(boolean up, boolean overdue, Claim.State known) {
         return switch (this) {

@@ -50,9 +50,9 @@ final class ChildScan {
     }
 
     /**
-     * Run the periodic scan, which compensates for missed updates. Placement is not
-     * re-evaluated under a load-based strategy, because load changes constantly and must
-     * not cause migrations by itself.
+     * Queue the children for reconciliation, in case an update was missed. Also
+     * re-evaluate where each local child belongs, unless the distribution strategy is
+     * based on load: load changes constantly and must not cause migrations by itself.
      */
     void scanPeriodically() {
         if (!this.strategies.usesLoad()) {
@@ -62,9 +62,8 @@ final class ChildScan {
     }
 
     /**
-     * Queue the children for reconciliation. Children whose holder has left go to the
-     * front of the queue, because they may not be running anywhere, whereas the others at
-     * most need to move.
+     * Queue the children for reconciliation. Children whose member has left go first,
+     * because they may not be running anywhere. The others at most need to move.
      */
     private void queueChildren() {
         List<ChildKey> orphaned = new ArrayList<>();
@@ -82,15 +81,16 @@ final class ChildScan {
         orphaned.sort(null);
         this.children.queueAll();
         this.member.work().soon(foreign);
-        // A grant left over from an abandoned takeover blocks the claim's holder until
-        // this member releases it, and the child's record does not reveal the problem.
+        // Also queue the children that the voters reserve for this member, so that unused
+        // reservations are released. One left over from an abandoned takeover would keep
+        // another member from running the child, and the registry does not show it.
         this.member.work().soon(this.lease.heldChildren());
         this.member.work().first(orphaned);
     }
 
     /**
-     * Return whether no child may need to move from this member and no child has lost its
-     * holder.
+     * Return whether redistribution is finished: no local child may need to move, and no
+     * child is still claimed by a member that has left.
      */
     boolean isSettled() {
         if (this.children.mayAnyMove() || this.moving.getAsBoolean()) {
@@ -101,7 +101,7 @@ final class ChildScan {
         return !orphaned[0];
     }
 
-    /** Return whether any holder of the child is not a current member. */
+    /** Return whether the child is claimed by a member that is not in the hub. */
     private boolean isOrphaned(ChildRecord row) {
         if (!row.isRemoved()) {
             for (Claim claim : row.claims()) {

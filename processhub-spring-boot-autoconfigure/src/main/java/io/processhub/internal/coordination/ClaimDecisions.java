@@ -20,8 +20,9 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.registry.MapCalls;
 
 /**
- * Decides whether to take, transfer or free claims, based on the current owners of each
- * child. The distribution strategy is called once for all children of a round.
+ * Decides whether to take, transfer or free the claims on a child, based on its owners
+ * (the members that the distribution strategy selects). Children are queued and decided
+ * in batches, with one strategy call per batch.
  */
 final class ClaimDecisions {
 
@@ -37,7 +38,10 @@ final class ClaimDecisions {
 
     private final Duration retryDelay;
 
-    /** How long the owners have to take a departed member's claim before it is freed. */
+    /**
+     * How long the owners have to take over a child from a departed member. After that,
+     * the oldest member removes the departed member's claim.
+     */
     private final Duration freeClaimDelay;
 
     private final Claims claims;
@@ -50,7 +54,7 @@ final class ClaimDecisions {
 
     private final RestoredChildren restored;
 
-    /** The records to decide on in this round. */
+    /** The records that are queued for the next {@link #round()}. */
     private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
 
     /** Children that lack replicas and are already scheduled for another check. */
@@ -73,15 +77,15 @@ final class ClaimDecisions {
         this.freeClaimDelay = freeClaimDelay;
     }
 
-    /** Queue a record for a decision at the end of this round. */
+    /** Queue a record for the next {@link #round()}. */
     void add(ChildRecord row) {
         this.undecided.put(row.key(), row);
     }
 
     /**
-     * Queue the record of a child that this member does not hold, if a claim is
-     * available. If the child has been removed, the oldest member releases the claims of
-     * departed members instead.
+     * Handle a child on which this member has no claim. Queue it for a decision if it
+     * lacks a replica or one of its members has left. If the child has been stopped, the
+     * oldest member instead releases the claims of departed members.
      */
     void addNotHeld(ChildRecord row) {
         this.calls.clearTaken(row.key());
@@ -157,9 +161,10 @@ final class ClaimDecisions {
     }
 
     /**
-     * Take a claim if this member is an owner and the child lacks a replica. An owner
-     * that joined after the holder left cannot know that the holder is down, so the
-     * oldest member frees claims that remain after a delay.
+     * Take a claim if this member is an owner and the child lacks a replica. Otherwise,
+     * if this is the oldest member, free the claims of departed members after a delay.
+     * This is needed because an owner that joined after such a member left cannot know
+     * that it is down.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
         boolean room = row.claims().size() - this.claims.departedClaims(row).size() < this.strategies.copies();
@@ -202,8 +207,8 @@ final class ClaimDecisions {
 
     /**
      * Schedule another check of the children that have fewer replicas than owners. An
-     * owner may not have received the record yet, or members with different views may
-     * disagree about the owners, so that each leaves the child to another.
+     * owner may not have received the record yet. Members may also disagree about who the
+     * owners are, so that each expects another to run the child.
      */
     private void recheckUnderReplicated(Collection<ChildRecord> rows, Map<ChildKey, List<Member>> owners) {
         List<ChildKey> found = rows.stream()

@@ -67,9 +67,9 @@ final class Claims {
     }
 
     /**
-     * Free the claim of a lost member, unless the child is suspected of crashing it. A
-     * freed claim cannot carry a quarantine mark, so a suspect waits until its owner
-     * takes the claim.
+     * Free the claim of a lost member, unless the child is suspected of having crashed
+     * that member. The suspicion is stored in the claim and would be lost with it, so a
+     * suspected child waits until its owner takes the claim over.
      */
     void free(ChildRecord row, Claim lost) {
         if (this.quarantine.markForTakeover(row) == null) {
@@ -79,8 +79,8 @@ final class Claims {
     }
 
     /**
-     * Transfer a claim to the first owner that has none. If an owner has a standby, that
-     * standby is promoted to the active role instead.
+     * Transfer a claim to the first owner that has no claim on the child. If an owner
+     * already runs a standby, promote that standby instead.
      */
     void transferToOwner(ChildRecord row, Claim claim, List<Member> owners) {
         if (this.promotions.promoteSuccessor(row, claim, owners)) {
@@ -95,8 +95,8 @@ final class Claims {
 
     /**
      * Transfer a claim. If the claim belongs to this member, the child is not restarted
-     * while the command is in flight. The child is still running at this point only in a
-     * hot move without handover.
+     * while the command is in flight. The child has already stopped at this point, except
+     * in a hot swap without handover.
      */
     private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
         LocalChild child = this.children.get(row.key());

@@ -65,9 +65,9 @@ final class CoordinatorParts {
     final Quarantine quarantine;
 
     /**
-     * How long the owners have to take a departed member's claim before it is freed. This
-     * includes the time in which that member's lease may still be valid, because the
-     * voters grant the child to no other member until then.
+     * How long the owners have to take over a child from a departed member before that
+     * member's claim is removed. This includes the time for which the departed member's
+     * lease may still be valid, because no other member may run the child until then.
      */
     final Duration freeClaimDelay;
 
@@ -98,7 +98,7 @@ final class CoordinatorParts {
         this.roles = new Roles(member, this.quorum, strategies, times);
         this.arrivals = new Arrivals(member, this.children, quorums, strategies, times);
         this.crashes = new CrashHistory(member, settings.crashWindow());
-        // An arbiter lets any number of members continue.
+        // With the database as arbiter, a single member is enough to run children.
         boolean arbitrated = this.quorum.voting().isRequired()
                 && settings.partitionTolerance().arbiterOutage().isPresent();
         this.quarantine = new Quarantine(member, this.children, view, this.crashes, settings,

@@ -21,15 +21,15 @@ import io.processhub.internal.protocol.Outbox;
 
 /**
  * Counts, for each child, how many consecutive members were lost shortly after taking it
- * over. A member broadcasts the new count before it takes the claim, so the count
- * survives that member's crash and an ordinary takeover needs no additional registry
- * write. A lost message delays the quarantine by one crash.
+ * over. A member broadcasts the new count before it takes the child over, so the count
+ * survives that member's crash without an additional registry write. If a broadcast is
+ * lost, one more crash is needed before the child is quarantined.
  */
 final class CrashHistory {
 
     /**
-     * How long entries outlive the crash window. A takeover may have to wait for a quorum
-     * long after the window has ended.
+     * How long entries are kept after {@code restart.crash-window} has elapsed. They are
+     * still needed then, because a takeover may have to wait a long time for a quorum.
      */
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
@@ -91,21 +91,27 @@ final class CrashHistory {
                 ? last.crashes() : 0;
     }
 
-    /** Return whether the child has not moved since the takeover before this crash. */
+    /**
+     * Return whether the lost member is the one that last took the child over, which
+     * means that the child did not migrate in between.
+     */
     boolean isTaker(ChildKey key, Claim lost) {
         Entry last = this.entries.get(key);
         return last != null && (last.epoch() >= lost.epoch() || last.taker().equals(lost.member()));
     }
 
-    /** Return how soon the latest crash followed a takeover, or zero if unknown. */
+    /**
+     * Return how long the most recently lost member survived after taking the child over,
+     * or zero if unknown.
+     */
     Duration timeToCrash(ChildKey key) {
         Entry last = this.entries.get(key);
         return Duration.ofMillis((last != null) ? last.survivedMillis() : 0);
     }
 
     /**
-     * Return how long the holder survived after the latest takeover. The result is
-     * negative if the holder was lost before this member joined.
+     * Return the time between the child's latest takeover and the loss of the claim's
+     * member. The result is negative if that member was lost before this member joined.
      */
     private Duration survived(ChildKey key, Claim lost) {
         Entry last = this.entries.get(key);
@@ -113,7 +119,10 @@ final class CrashHistory {
                 : Duration.between(last.at(), this.member.membership().departure(lost.member()));
     }
 
-    /** Record a takeover. A count of 0 records that the child has passed its trial. */
+    /**
+     * Record a takeover. A count of 0 clears the history: the child has run on trial
+     * without crashing its member (see {@link Quarantine}).
+     */
     void record(ChildRecord row, Claim claim, int crashes) {
         long survived = (crashes >= 2) ? Math.max(0, survived(row.key(), claim).toMillis()) : 0;
         Takeover takeover = new Takeover(row.key(), row.startId(), claim.epoch(), crashes, claim.member(),
@@ -158,7 +167,7 @@ final class CrashHistory {
         }
     }
 
-    /** Broadcast the takeovers recorded in this round. */
+    /** Broadcast the takeovers recorded since the last call. */
     void flush() {
         if (!this.unsent.isEmpty()) {
             this.member.membership().others().forEach((other) -> send(other, this.unsent));
@@ -167,8 +176,8 @@ final class CrashHistory {
     }
 
     /**
-     * Send the history to new members if this member is the oldest. A new member often
-     * replaces one that has crashed.
+     * Send the history to new members if this member is the oldest. They need it because
+     * a new member often replaces a crashed one and takes over its children.
      */
     void membersChanged() {
         this.informed.removeIf((id) -> !this.member.membership().isPresent(id));

@@ -21,19 +21,21 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.Registry;
 
 /**
- * Relocates children that cannot run on their owner, either because they failed to start
- * after a migration or because they failed too often and their restart policy escalates
- * to relocation.
+ * Moves children that cannot run on this member to another one. This applies to a child
+ * that failed to start after a migration, and to one that failed too often if its restart
+ * policy escalates to relocation.
  * <p>
- * The child moves to the member that would own it without this one, and is pinned there
- * so that a child that cannot run anywhere does not circulate. A promoted standby is not
- * pinned and may pass the child back once.
+ * The child moves to the member that the distribution strategy would select without this
+ * one. It is pinned to that member, so that a child that cannot run anywhere does not
+ * keep moving. If a standby is promoted instead, the child is not pinned and may come
+ * back once.
  */
 final class FailedChildRelocator {
 
     /**
-     * The number of restart windows ({@code restart.within}) within which a returning
-     * child is assumed to have failed on the other member too.
+     * How long a relocation is remembered, as a multiple of {@code restart.within}. A
+     * child that returns within this time is assumed to have failed on the other member
+     * too.
      */
     private static final int RETURN_WINDOWS = 5;
 
@@ -53,7 +55,10 @@ final class FailedChildRelocator {
 
     private final Predicate<ChildKey> isPinned;
 
-    /** The children to relocate in this round, batched into two strategy calls. */
+    /**
+     * The children that are queued for the next {@link #round()}, which needs only two
+     * strategy calls for all of them.
+     */
     private final Map<ChildKey, ChildRecord> toRelocate = new LinkedHashMap<>();
 
     /** The children whose active role this member has passed to a standby. */
@@ -83,7 +88,7 @@ final class FailedChildRelocator {
         this.isPinned = isPinned;
     }
 
-    /** Queue a local child for relocation at the end of this round. */
+    /** Queue a local child for relocation in the next {@link #round()}. */
     void add(ChildRecord row) {
         this.toRelocate.put(row.key(), row);
     }

@@ -11,13 +11,14 @@ import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of the children that have not crashed any member, against which suspects are
- * compared. Ages are compared by epoch, which starts at the child's creation time and
- * grows slowly.
+ * A summary of the children that have not crashed any member. {@link Quarantine} compares
+ * a <em>suspect</em>, a child that may have crashed its member, with them. Epochs serve
+ * as creation times here: a child's first epoch is derived from the clock, and grows only
+ * slowly afterwards.
  */
 final class HealthyChildren {
 
-    /** Children that were created within this time count as equally old. */
+    /** Children that were created at most this far apart count as equally old. */
     private static final long SAME_AGE = LocalMember.epochsIn(Duration.ofMillis(200));
 
     private final Map<String, Group> byType = new HashMap<>();
@@ -43,8 +44,9 @@ final class HealthyChildren {
     }
 
     /**
-     * Return whether a healthy child has the same type and arguments as the suspect, and
-     * the suspect is not newer than all healthy children of its type.
+     * Return whether the suspect resembles a healthy child. A healthy child must have the
+     * same type and arguments, and the suspect must not have been created after all
+     * healthy children of its type.
      */
     boolean includeTwinOf(ChildRecord suspect) {
         Group group = this.byType.get(suspect.spec().type());
@@ -52,10 +54,14 @@ final class HealthyChildren {
     }
 
     /**
-     * Return whether a suspect differs from the healthy children: by its type, by its
-     * arguments if children of its type mostly share their arguments, or by being the
-     * newest.
-     * @param recentEpoch the smallest epoch of a child that still counts as new
+     * Return whether a suspect differs from the healthy children in one of these ways:
+     * <ul>
+     * <li>No healthy child has its type.</li>
+     * <li>The healthy children of its type mostly share their arguments, and none has the
+     * suspect's.</li>
+     * <li>It was created recently, and after all healthy children of its type.</li>
+     * </ul>
+     * @param recentEpoch the smallest epoch of a child that counts as recently created
      */
     boolean differFrom(ChildRecord suspect, long recentEpoch) {
         Group group = this.byType.get(suspect.spec().type());

@@ -24,9 +24,10 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one member of a hub does next. The coordinator consumes signals and
- * returns effects. It has no thread, clock or randomness of its own, so the same signals
- * at the same times always produce the same effects.
+ * Decides what one member of a hub does next. The coordinator receives {@linkplain
+ * CoordinatorInput inputs}, such as messages and requests, and returns {@linkplain Effect
+ * effects}: actions for the caller to execute. It has no thread, clock or randomness of
+ * its own, so the same inputs at the same times always produce the same effects.
  * <p>
  * Unless a method states otherwise, it must be called by only one thread at a time.
  */
@@ -51,13 +52,13 @@ public final class HubCoordinator {
     private volatile boolean ended;
 
     /**
-     * Create the coordinator of a newly started member. The member may have replaced an
-     * earlier one at the same address, and may still receive messages intended for it.
+     * Create the coordinator of a newly started member.
      * @param view this member's copy of the registry, written only by this coordinator
-     * @param wanted tests whether an event type has a subscriber; the events that
-     * accompany every registry change are published only if it has
-     * @param firstSequence the lower bound for request numbers, which prevents a response
-     * to the earlier member from being mistaken for a response to this one
+     * @param wanted tests whether an event type has a subscriber; events about individual
+     * registry changes are published only to subscribers
+     * @param firstSequence the lower bound for request numbers. This member may receive
+     * responses meant for a previous member at the same address, and distinct numbers
+     * keep it from mistaking them for its own.
      */
     public HubCoordinator(HubSettings settings, Member self, RegistryView view,
             Predicate<Class<? extends ProcessHubEvent>> wanted, long firstSequence) {
@@ -68,14 +69,14 @@ public final class HubCoordinator {
                 settings.helloInterval(), settings.retryDelay(), this::membersChanged);
     }
 
-    /** Process a signal and return the effects to execute, in order. */
+    /** Process an input and return the actions to execute, in order. */
     public List<Effect> on(CoordinatorInput signal, Instant now) {
         return on(List.of(signal), now);
     }
 
     /**
-     * Process the signals in order, then make one round of decisions for all of them so
-     * that the resulting work is batched.
+     * Process the inputs in order and return the actions to execute. Decisions are made
+     * once, after the last input, so that the resulting work is batched.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
         this.member.setNow(now);
@@ -87,7 +88,8 @@ public final class HubCoordinator {
         }
         signals.forEach((signal) -> this.member
             .runGuarded("Failed to handle signal " + signal.getClass().getSimpleName(), () -> dispatch(signal)));
-        // Decide nothing before the node list is known: this member may not be alone.
+        // Decide nothing until the cluster has reported its nodes, because this member
+        // would wrongly assume that it is alone.
         if (this.begun && !this.ended) {
             this.member.runGuarded("Failed to process membership changes", this.handshake::publishChanges);
             this.member.runGuarded("Failed to request the initial registry copy",
@@ -105,8 +107,8 @@ public final class HubCoordinator {
     }
 
     /**
-     * Return whether it is known which member, if any, runs on each node. May be called
-     * from any thread.
+     * Return whether this member knows, for each Hazelcast node, which hub member runs on
+     * it, if any. May be called from any thread.
      */
     public boolean knowsAllNodes() {
         return this.member.membership().knowsAllNodes();
@@ -124,7 +126,10 @@ public final class HubCoordinator {
         return this.parts.registry;
     }
 
-    /** Return the settings that apply while the members are configured differently. */
+    /**
+     * Return the settings in effect, which can differ from this member's own if the
+     * members are configured differently.
+     */
     public EffectiveSettings effectiveSettings() {
         return this.parts.effectiveSettings;
     }
@@ -159,15 +164,16 @@ public final class HubCoordinator {
     }
 
     /**
-     * Return how many children are stalled at each step. May be called from any thread.
+     * Return the number of stalled children, grouped by what they are waiting for. May be
+     * called from any thread.
      */
     public Map<StallStep, Integer> stalledChildren() {
         return this.parts.stalled.counts();
     }
 
     /**
-     * Return the final effects to execute once this member has terminated and no child is
-     * running on it.
+     * Return the last actions of this member. Execute them once it has terminated and no
+     * child is running on it.
      */
     public List<Effect> finalEffects() {
         return this.parts.quorum.shutdownEffects();
@@ -266,7 +272,7 @@ public final class HubCoordinator {
             case CoordinatorInput.Rebalance _ -> rebalanceEverywhere();
             case CoordinatorInput.Refresh _ -> this.handshake.refresh();
             case CoordinatorInput.Move move -> {
-                // Process earlier membership changes first, or they would cancel the
+                // Process pending membership changes first, or they would cancel the
                 // move.
                 this.handshake.publishChanges();
                 this.parts.moveRequests.begin(move);
@@ -362,7 +368,8 @@ public final class HubCoordinator {
         this.parts.arrivals.flush();
         this.parts.quorum.flush();
         if (isDrained()) {
-            // A goodbye frees this member's claims, so it must wait for stuck children.
+            // Announce the departure only after stuck children have ended, because other
+            // members would then start them a second time.
             this.ended = !this.stays && this.parts.children.noneHasThread();
             if (this.ended) {
                 this.handshake.goodbye();
@@ -378,8 +385,8 @@ public final class HubCoordinator {
     }
 
     /**
-     * Return whether the drain has reached a milestone. This happens once when the
-     * children have been handed over, and again when the last stuck child has ended.
+     * Return whether the drain has progress to report. This is the case when the children
+     * have been handed over, and again when the last stuck child has ended.
      */
     private boolean isDrained() {
         return this.member.isDraining() && (!this.drained || !this.stays && this.parts.children.noneHasThread())

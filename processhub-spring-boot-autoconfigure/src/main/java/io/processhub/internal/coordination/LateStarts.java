@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks start requests from this member that were reported as failed but may still take
- * effect, because the request is still in flight or was executed without a response.
+ * effect. Such a request is either still in flight, or was executed without a response.
  * <p>
- * A child that appears within a grace period keeps running. After that period this
- * member's view is final, and the member stops any such child that appears later. This
- * requires neither clock comparisons nor timely message delivery.
+ * If the child appears in this member's copy of the registry within {@link
+ * #GRACE_PERIOD}, it keeps running. If it appears after that, this member stops it. This
+ * requires neither comparing clocks between members nor timely message delivery.
  */
 final class LateStarts {
 
@@ -59,7 +59,8 @@ final class LateStarts {
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
             closeAt(this.member.now().plus(GRACE_PERIOD), call, List.copyOf(keys));
-            // Track them for as long as the registry retains tombstones.
+            // Stop tracking after the time for which the registry keeps the records of
+            // stopped children.
             this.member.later(this.retention, () -> untrack(call, keys));
         }
     }
@@ -105,8 +106,9 @@ final class LateStarts {
     }
 
     /**
-     * Extend the deadlines of children that are being started again, because either start
-     * satisfies the caller.
+     * Extend the deadlines of children that the application is starting again. The caller
+     * wants these children to run, so it does not matter which of the two requests starts
+     * them.
      */
     void extendDeadlines(CoordinatorInput.Start start) {
         if (this.deadlines.isEmpty()) {
@@ -121,7 +123,7 @@ final class LateStarts {
     }
 
     /**
-     * Withdraw a start that took effect after its deadline.
+     * Undo the start of a child that appeared after its deadline.
      * @return whether a registry command was issued
      */
     boolean reconcile(ChildKey key, @Nullable ChildRecord row) {

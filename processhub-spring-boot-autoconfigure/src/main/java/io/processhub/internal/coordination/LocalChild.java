@@ -32,7 +32,8 @@ final class LocalChild {
     private Claim claim;
 
     /**
-     * Identifies the thread together with the incarnation, because the claim can change
+     * The epoch under which the current incarnation was started. Together with the
+     * incarnation number, it identifies the child's thread even if the claim changes
      * while the thread runs.
      */
     private long startEpoch;
@@ -57,13 +58,15 @@ final class LocalChild {
 
     private boolean freezing;
 
-    /** Whether the current incarnation has rejected a request to freeze. */
+    /**
+     * Whether the running child has rejected a request to stop and hand over its state.
+     */
     private boolean freezeRejected;
 
     /** Whether the claim has changed since the child was asked to stop. */
     private boolean claimChangePending;
 
-    /** Whether another member transferred the child here and it is not up yet. */
+    /** Whether the child has migrated here and its bean has not been created yet. */
     private boolean arriving;
 
     private boolean relocationPending;
@@ -164,24 +167,25 @@ final class LocalChild {
         return this.claimChangePending;
     }
 
-    /** Return the effect that passes the current claim to the child's thread. */
+    /** Return the action that passes the current claim to the child's thread. */
     Effect.ChangeClaim changeClaim() {
         this.claimChangePending = false;
         return new Effect.ChangeClaim(key(), this.startEpoch, this.incarnation, current());
     }
 
-    /** Return the effect that starts the current incarnation. */
+    /** Return the action that starts the child's thread. */
     Effect.StartChild start() {
         return new Effect.StartChild(this.spec, current(), this.startId);
     }
 
-    /** Return the effect that stops the current incarnation. */
+    /** Return the action that stops the child's thread. */
     Effect.StopChild stop(boolean orderly) {
         return new Effect.StopChild(key(), this.startEpoch, this.incarnation, orderly);
     }
 
     /**
-     * Return the effect that offers this incarnation's state to the surviving duplicate.
+     * Return the action that offers this child's state to the copy on another member. It
+     * is used when the child was running twice and the other copy continues.
      */
     Effect.OfferState offerState() {
         return new Effect.OfferState(key(), this.startEpoch, this.incarnation);
@@ -225,7 +229,8 @@ final class LocalChild {
     }
 
     /**
-     * Record a request to freeze: the child stops unless it cannot hand over its state.
+     * Record that the child was asked to <em>freeze</em>, that is, to stop and hand over
+     * its state. It keeps running if it cannot hand the state over.
      */
     void freezing() {
         stopping();
@@ -233,7 +238,8 @@ final class LocalChild {
     }
 
     /**
-     * Resume the child if it was only asked to freeze.
+     * Mark the child as running again after it has rejected a request to hand over its
+     * state. Does nothing if the child was asked to stop unconditionally.
      * @return whether the child was resumed
      */
     boolean resume() {
@@ -246,7 +252,10 @@ final class LocalChild {
         return continues;
     }
 
-    /** Return whether the child is running, or is freezing and may still resume. */
+    /**
+     * Return whether the child is running, or was asked to hand over its state and may
+     * still reject that request.
+     */
     boolean isRunningOrFreezing() {
         return this.phase == ChildPhase.RUNNING || this.phase == ChildPhase.STOPPING && this.freezing;
     }
@@ -257,8 +266,9 @@ final class LocalChild {
     }
 
     /**
-     * Record that the claim is being transferred, and cancel any pending restart. If no
-     * response arrives, the transfer may still take effect at any later time.
+     * Record that the claim is being transferred, and cancel any pending restart. The
+     * child must not restart under this claim, because a transfer that gets no response
+     * may still take effect at any time.
      */
     void offer() {
         this.offered = true;
@@ -268,8 +278,9 @@ final class LocalChild {
     }
 
     /**
-     * Record that the child's state was opened under the given epoch. The claim is usable
-     * again only after it has been renewed with a greater epoch.
+     * Record that another instance of the child has opened its stored state under the
+     * given epoch. The child can run here again only after its claim has been renewed
+     * with a greater epoch.
      */
     void superseded(long by) {
         this.supersededBy = Math.max(this.supersededBy, by);
@@ -306,7 +317,8 @@ final class LocalChild {
     }
 
     /**
-     * Return whether the given incarnation is up but still reports an earlier failure.
+     * Return whether the given incarnation has started successfully while the error of a
+     * previous failure is still recorded.
      */
     boolean hasRecovered(int incarnation) {
         return this.error != null && QuarantineMark.of(this.error) == null && this.incarnation == incarnation
@@ -317,13 +329,19 @@ final class LocalChild {
         this.error = null;
     }
 
-    /** Prevent a quarantine suspect from starting. The child has no thread yet. */
+    /**
+     * Hold back a child that may have crashed its previous member (see {@link
+     * Quarantine}). Called before the child has a thread.
+     */
     void hold(boolean parked) {
         this.phase = parked ? ChildPhase.PARKED : ChildPhase.WAITING;
         this.arriving = false;
     }
 
-    /** Allow a suspect to start, with a new {@link QuarantineMark} or with none. */
+    /**
+     * Allow a child that was held back to start. The argument is the text of its new
+     * {@link QuarantineMark}, or {@code null} for none.
+     */
     void release(@Nullable String mark) {
         this.error = mark;
         awaitStart();
@@ -335,12 +353,14 @@ final class LocalChild {
         }
     }
 
-    /** Return whether the child completed normally within its restart window. */
+    /**
+     * Return whether the child completed normally less than {@code restart.within} after
+     * it started.
+     */
     boolean completedQuickly(ExitReason reason, Instant now) {
         return reason instanceof ExitReason.Completed && this.startedAt.isAfter(now.minus(this.policy.within()));
     }
 
-    /** Reset the restart count. */
     void resetRestartHistory() {
         this.history = null;
     }
@@ -387,8 +407,9 @@ final class LocalChild {
     }
 
     /**
-     * Return the claim as it should appear in the registry. A higher incarnation in the
-     * stored claim is a restart request, and is preserved until that incarnation runs.
+     * Return the claim as it should appear in the registry. If the stored incarnation
+     * number is higher than the local one, a restart has been requested. That number is
+     * kept until the restart happens.
      * @param known the claim as it is currently stored
      */
     Claim report(Claim known) {

@@ -22,7 +22,8 @@ final class LocalChildren {
     private final Map<ChildKey, LocalChild> children = new LinkedHashMap<>();
 
     /**
-     * Children whose placement must be re-evaluated, usually after a membership change.
+     * The children that may belong on another member and must be checked, usually after a
+     * membership change.
      */
     private final Set<ChildKey> mayMove = new HashSet<>();
 
@@ -107,7 +108,7 @@ final class LocalChildren {
 
     /**
      * Ask a child to stop and hand over its state.
-     * @param forced whether the child is not allowed to defer the request
+     * @param forced {@code true} if the child must not defer the request
      */
     void freeze(LocalChild child, boolean forced) {
         child.freezing();
@@ -115,7 +116,10 @@ final class LocalChildren {
             .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), true, forced));
     }
 
-    /** Record that a stopped child has left, so that its return counts as a migration. */
+    /**
+     * Record that a stopped child has left this member. If it returns, that is logged as
+     * a migration rather than as a restart.
+     */
     void clearStopped(ChildKey key) {
         this.stopped.remove(key);
     }
@@ -130,7 +134,10 @@ final class LocalChildren {
         this.member.work().soon(this.children.keySet());
     }
 
-    /** Queue a child for reconciliation, including its placement. */
+    /**
+     * Queue a child for reconciliation, and check then whether it belongs on another
+     * member.
+     */
     void reconsider(ChildKey key) {
         if (has(key)) {
             invalidatePlacement(key);
@@ -138,12 +145,12 @@ final class LocalChildren {
         }
     }
 
-    /** Re-evaluate a child's placement at its next reconciliation. */
+    /** Check at a child's next reconciliation whether it belongs on another member. */
     void invalidatePlacement(ChildKey key) {
         this.mayMove.add(key);
     }
 
-    /** Re-evaluate the placement of every child at its next reconciliation. */
+    /** Apply {@link #invalidatePlacement} to every child. */
     void invalidateAllPlacements() {
         this.mayMove.addAll(this.children.keySet());
     }
@@ -153,7 +160,7 @@ final class LocalChildren {
         this.mayMove.remove(key);
     }
 
-    /** Return whether a child's placement has yet to be confirmed. */
+    /** Return whether it still has to be checked if a child belongs on this member. */
     boolean mayMove(ChildKey key) {
         return this.mayMove.contains(key);
     }

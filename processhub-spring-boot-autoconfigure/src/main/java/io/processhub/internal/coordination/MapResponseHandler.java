@@ -83,8 +83,9 @@ final class MapResponseHandler {
     }
 
     /**
-     * Handle a call that received no response. Its children stay as they are and are
-     * reconciled again after a delay, based on the state at that time.
+     * Handle a batch of registry commands that received no response. The affected
+     * children stay as they are. After a delay they are reconciled again, based on the
+     * state at that time.
      */
     void failed(CoordinatorInput.MapFailed failed) {
         List<RegistryCommand> commands = this.calls.ended(failed.call());
@@ -95,9 +96,9 @@ final class MapResponseHandler {
     }
 
     /**
-     * Handle a call in which the durable store rejected some commands. Those commands had
-     * no effect: explicit requests fail, and commands that result from reconciliation are
-     * retried.
+     * Handle a batch in which the durable store rejected some commands, which therefore
+     * changed nothing. If the application requested such a command, its request fails. If
+     * the hub issued the command itself, it is retried.
      */
     void onRejected(CoordinatorInput.MapRejected refused) {
         List<RegistryCommand> done = new ArrayList<>();

@@ -27,10 +27,10 @@ import io.processhub.internal.registry.RegistryView;
  * specifies.
  * <p>
  * In a <em>cold</em> move, the child stops and its claim is then transferred. In a
- * <em>hot</em> move, the new owner creates the bean first. With handover, the child is
- * then frozen, its state is saved, and its claim is transferred. Without handover, the
- * claim is transferred while the child runs, and the old instance stops when the new one
- * is up or the retention time has elapsed.
+ * <em>hot</em> move, the target member creates the bean first. With handover, the child
+ * then stops, its state is saved, and its claim is transferred. Without handover, the
+ * claim is transferred while the child runs. The old instance then stops when the new one
+ * is up, or after the strategy's retention time.
  * <p>
  * If a member dies at any step, the member that has the claim continues.
  */
@@ -54,10 +54,13 @@ final class Migration {
 
     private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
-    /** The children to prepare, by target node. Sent at the end of the round. */
+    /**
+     * The children whose beans the target should create in advance, by target node. The
+     * requests are sent at the end of {@link #round()}.
+     */
     private final Map<String, List<ChildSpec>> toPrepare = new LinkedHashMap<>();
 
-    /** The time of the next round that a timer triggers. */
+    /** When the scheduled timer triggers the next {@link #round()}. */
     private Instant nextRound = Instant.MIN;
 
     Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles) {
@@ -83,17 +86,20 @@ final class Migration {
 
     /**
      * Return whether a child's claim should be transferred while the child keeps running.
-     * This requires a target, because any member could take a released claim.
+     * This requires a target member. Without one, the claim would be released, and any
+     * member could start a second instance.
      */
     boolean shouldTransferWhileRunning(ChildRecord row, List<Member> owners) {
         return isRetiring(row) && Roles.ownerWithoutClaim(row, owners) != null;
     }
 
     /**
-     * Record that a child has left this member. The next move waits until the child runs
-     * on the target, because a newly joined member is slow and children queued there run
-     * nowhere. A draining member waits for an unresponsive target only once, because
-     * children that remain at the shutdown timeout lose their state.
+     * Record that a child has left this member. The next move waits until this child runs
+     * on its target. A newly joined member is slow, and further children would be down
+     * while they queue there.
+     * <p>
+     * A draining member waits for an unresponsive target only once, because children that
+     * are still here at the shutdown timeout lose their state.
      */
     void onChildLeft(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
@@ -192,7 +198,8 @@ final class Migration {
             leave(child, move);
         }
         else if (member == null) {
-            // The target already has a replica, is not known yet, or is unresponsive.
+            // Hand over the state without creating the bean in advance: the target
+            // already has a replica, is not known yet, or is unresponsive.
             freeze(child, move);
         }
         else {
@@ -214,7 +221,9 @@ final class Migration {
         }
     }
 
-    /** Abandon a move whose target has not responded to the request to prepare. */
+    /**
+     * Postpone a move if its target has not confirmed in time that it created the bean.
+     */
     private void onPrepareTimeout(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
         if (this.moves.find(key) == move && move.step() == MoveQueue.Step.PREPARING && target != null) {
@@ -282,8 +291,8 @@ final class Migration {
 
     /**
      * Postpone a move that cannot proceed. A draining member cannot keep the child, so it
-     * falls back to a cold move. That move still saves the state if possible, which does
-     * not depend on the target.
+     * stops the child anyway. The state is still saved if possible, because saving does
+     * not need the target member.
      * @param exportable whether the child's state can still be handed over
      */
     private void postpone(ChildKey key, String reason, boolean exportable) {
@@ -328,8 +337,8 @@ final class Migration {
     }
 
     /**
-     * End the retention time: the new instance is not up yet, or its notification was
-     * lost.
+     * Stop waiting for the new instance of a child once the strategy's retention time has
+     * elapsed. Either that instance is not up yet, or its notification was lost.
      */
     private void retireAnyway(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();

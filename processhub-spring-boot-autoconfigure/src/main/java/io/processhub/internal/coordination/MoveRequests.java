@@ -27,9 +27,10 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles manual moves: both the application's requests on this member and the resulting
- * orders for children that this member holds. A moved child is pinned to its new member
- * until the membership changes or a rebalance is requested.
+ * Handles manual moves. The member on which the application requests a move sends an
+ * order to the member that runs the child; this class implements both sides. A moved
+ * child is <em>pinned</em>: it stays on its new member until the membership changes or a
+ * rebalance is requested.
  */
 final class MoveRequests {
 
@@ -50,7 +51,10 @@ final class MoveRequests {
 
     private final Map<ChildKey, Order> orders = new HashMap<>();
 
-    /** Children that are pinned to this member although another member owns them. */
+    /**
+     * The children that were moved here and stay here, even if the distribution strategy
+     * selects another member.
+     */
     private final Set<ChildKey> pinned = new HashSet<>();
 
     private List<MemberId> members = List.of();
@@ -98,8 +102,8 @@ final class MoveRequests {
         }
         Member target = up(call.target());
         if (target == null) {
-            return "member " + call.target() + " is unknown or not accepting children (expected: one of "
-                    + this.member.membership().up().stream().map(Member::id).toList() + ")";
+            return "member " + call.target() + " is unknown or not accepting children; choose one of "
+                    + this.member.membership().up().stream().map(Member::id).toList();
         }
         if (claim == null) {
             return "no member holds the child; it is about to start on its owner";
@@ -123,7 +127,7 @@ final class MoveRequests {
             .orElse(null);
     }
 
-    /** Handle a move order, either as the child's holder or as the target. */
+    /** Handle a move order, either on the member that runs the child or on the target. */
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
             this.pinned.add(order.key());
@@ -148,9 +152,10 @@ final class MoveRequests {
     }
 
     /**
-     * Return the owners of a child, adjusted for manual moves, paused moves and
-     * cordoning. During a manual move the target is the only owner, because a standby on
-     * another owner would otherwise be promoted instead.
+     * Return the members on which a child should run. These are the given owners,
+     * adjusted for manual moves, paused moves and cordoning. During a manual move only
+     * the target is returned. Otherwise a standby on another member would be promoted
+     * instead.
      */
     List<Member> redirected(ChildRecord row, List<Member> owners) {
         if (this.pinned.contains(row.key())) {
@@ -181,9 +186,9 @@ final class MoveRequests {
     }
 
     /**
-     * Return the owners that apply while moves are paused: the current holders, up to the
-     * number of replicas. The strategy's owners only fill vacancies, such as those of
-     * leaving members.
+     * Return the members on which a child should run while moves are paused: those that
+     * already have a claim, up to the number of replicas. The given owners are used only
+     * for missing replicas, for example when a member leaves.
      */
     private List<Member> holdersFirst(ChildRecord row, List<Member> owners) {
         if (row.isRemoved()) {

@@ -24,7 +24,10 @@ final class PendingStart {
     /** The children whose outcome is not final yet. */
     private final Map<ChildKey, ChildSpec> open = new LinkedHashMap<>();
 
-    /** The members that should run a replica. The request is sent to the first. */
+    /**
+     * For each child, the members that should run a replica. The first of them receives
+     * the start request.
+     */
     private final Map<ChildKey, List<Member>> owners = new HashMap<>();
 
     private final Map<ChildKey, List<Claim>> started = new HashMap<>();
@@ -104,7 +107,8 @@ final class PendingStart {
     }
 
     /**
-     * Fail the remaining children with a timeout that names the members still awaited.
+     * Fail the remaining children with a timeout error that names the members on which
+     * they have not started.
      */
     void expire() {
         for (ChildKey key : this.open.keySet()) {
@@ -132,9 +136,9 @@ final class PendingStart {
     }
 
     /**
-     * Return the claim to report to the caller. A claim is reported as starting unless
-     * the caller awaited the bean and this is the first claim, because no other replica
-     * is known to be running yet.
+     * Return the claim to report to the caller. Only the first replica is known to be
+     * running, and only if the caller waited for its bean. In all other cases, the state
+     * {@code RUNNING} is reported as {@code STARTING}.
      */
     private Claim reportedClaim(Claim claim, List<Claim> claims) {
         boolean known = this.call.awaitBuilt() && claim == claims.getFirst();

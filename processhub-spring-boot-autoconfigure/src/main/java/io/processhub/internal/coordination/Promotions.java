@@ -15,9 +15,9 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Promotes a standby when the active replica is lost or must leave, and applies claim
- * changes to running incarnations. The active role moves for no other reason, not even
- * when a preferred owner joins or returns.
+ * Promotes a standby when the active replica is lost or must leave, and notifies running
+ * children when their claim changes. The active role moves for no other reason, not even
+ * when a member that the distribution strategy prefers joins or returns.
  */
 final class Promotions {
 
@@ -39,7 +39,10 @@ final class Promotions {
         this.roles = roles;
     }
 
-    /** Return whether a replicated child has no active replica or has lost a holder. */
+    /**
+     * Return whether a replicated child has no active replica or has lost one of its
+     * members.
+     */
     boolean needsDecision(ChildRecord row, Claim held) {
         if (row.claims().size() == 1 && held.role() == Role.ACTIVE) {
             return false;
@@ -48,8 +51,10 @@ final class Promotions {
     }
 
     /**
-     * Promote the local replica if it is next in line.
-     * @return whether it is next in line, in which case nothing else should be done yet
+     * Promote the local standby if the child has no active replica and this standby is
+     * next in line.
+     * @return whether the standby is next in line, in which case the caller must not
+     * change its claim in any other way yet
      */
     boolean promote(ChildRecord row, Claim held, List<Member> owners, @Nullable LocalChild child) {
         if (child == null || !canAct(child.phase()) || !this.roles.lacksActive(row)
@@ -94,7 +99,8 @@ final class Promotions {
     }
 
     /**
-     * Promote an owner's standby and give up the claim of a child that has stopped here.
+     * Give up this member's claim on a child that has stopped here, and promote a standby
+     * on one of the child's owners.
      * @return whether there is such a standby
      */
     boolean promoteSuccessor(ChildRecord row, Claim held, List<Member> owners) {
@@ -117,8 +123,8 @@ final class Promotions {
     }
 
     /**
-     * Apply a role change or a promotion to a local child. A promoted child becomes
-     * active only after the voters have granted it.
+     * Apply a role change or a promotion to a local child. A promoted standby becomes
+     * active only after the voters have reserved the child for this member.
      * @return {@code false} if the claim under which the child runs no longer exists
      */
     boolean follows(LocalChild child, ChildRecord row, Claim claim) {
@@ -132,7 +138,8 @@ final class Promotions {
             return false;
         }
         if (Quarantine.markOf(claim) != null) {
-            // A suspect must not become active. It is held back once it has stopped.
+            // The child may have crashed its previous member, so it must not become
+            // active. Stop it; the quarantine then decides when it starts again.
             this.children.stop(child);
             return false;
         }

@@ -27,21 +27,27 @@ import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a child that crashes its member from crashing all members in turn.
+ * Prevents a child that crashes its member from crashing all members, one after another.
  * <p>
- * A crashed member cannot report the cause, so every child that it ran is a suspect. The
- * first takeover is never delayed, but a temporary child is parked unless it has a
- * healthy twin (a child with the same type and arguments). If the new member is also lost
- * shortly afterwards, suspects that resemble a healthy child still start immediately, and
- * the others are put on trial: they start in turns, one group at a time. From the third
- * crash on, all suspects start in turns. A child is quarantined when its member is lost
- * during a turn in which it was the only suspect.
+ * A crashed member cannot report the cause, so every child that it ran is a
+ * <em>suspect</em>. The culprit is found by <em>trials</em>: suspects are started one
+ * group at a time, and each group gets enough time to crash the member. That time is the
+ * group's <em>turn</em>.
+ * <ul>
+ * <li>After the first crash, no takeover is delayed. However, a temporary child is parked
+ * unless a healthy child has the same type and arguments.</li>
+ * <li>If the new member is also lost shortly afterwards, suspects that resemble the
+ * {@linkplain HealthyChildren healthy children} still start immediately. The others are
+ * put on trial.</li>
+ * <li>From the third crash on, all suspects are put on trial.</li>
+ * </ul>
+ * A child is quarantined if its member is lost while it is the only suspect on trial.
  */
 final class Quarantine {
 
     /**
-     * The maximum number of groups in which suspects start. A further crash subdivides
-     * the group that was on trial.
+     * The maximum number of groups into which the suspects are divided for their trials.
+     * If a group crashes the member, that group is divided again.
      */
     private static final int TURNS = 8;
 
@@ -64,8 +70,8 @@ final class Quarantine {
     private final IntSupplier requiredMembers;
 
     /**
-     * Local suspects that are waiting for their turn, or until the cluster can afford to
-     * lose a member.
+     * The local suspects that have not been started. They wait for their trial, or until
+     * the cluster can afford to lose another member.
      */
     private final Set<LocalChild> queue = new LinkedHashSet<>();
 
@@ -77,10 +83,13 @@ final class Quarantine {
 
     private boolean checkScheduled;
 
-    /** Caches {@link #isExplained} for one round. */
+    /** Caches the results of {@link #isExplained} until the next {@link #flush()}. */
     private final Map<MemberId, Boolean> explained = new HashMap<>();
 
-    /** Computed lazily, once per round. */
+    /**
+     * The children that are not suspected. Computed lazily and cached until the next
+     * {@link #flush()}.
+     */
     private @Nullable HealthyChildren healthy;
 
     /**
@@ -104,22 +113,24 @@ final class Quarantine {
     }
 
     /**
-     * Return the error text of a claim if it is a quarantine mark, otherwise {@code
-     * null}.
+     * Return the error text of a claim if it is a {@link QuarantineMark}, otherwise
+     * {@code null}.
      */
     static @Nullable String markOf(Claim claim) {
         return (QuarantineMark.of(claim.error()) != null) ? claim.error() : null;
     }
 
     /**
-     * Return whether no replica may be added because an existing replica is a suspect.
+     * Return whether no replica may be added, because an existing replica is suspected of
+     * crashing members.
      */
     boolean blocksReplicas(ChildRecord row) {
         return row.claims().stream().anyMatch((claim) -> markOf(claim) != null && !this.member.isDown(claim.member()));
     }
 
     /**
-     * Return the mark for the claim that replaces a lost one, or null if it needs none.
+     * Return the {@link QuarantineMark} text to store in the new claim when the child is
+     * taken over, or {@code null} if the child may start normally.
      */
     @Nullable String markForTakeover(ChildRecord row) {
         Claim lost = lostClaim(row);
@@ -143,15 +154,19 @@ final class Quarantine {
         if (crashes >= 2 && standsOut(row)) {
             return (canSpareMember() ? QuarantineMark.WAITING : QuarantineMark.DEFERRED).text(lost.member());
         }
-        // Children return to a restarted member, which may keep failing for other
-        // reasons.
+        // Tolerate more crashes if the child has migrated since its last takeover. It may
+        // have moved back to a restarted member that keeps failing for unrelated reasons.
         int limit = this.history.isTaker(row.key(), lost) ? 3 : 5;
-        // If the only member crashes, no member is left to observe the trial.
+        // Skip the trial on a sole member: if it crashed, no member would be left to
+        // observe the result.
         boolean witnessed = this.member.membership().members().size() > 1;
         return (crashes >= limit && witnessed) ? QuarantineMark.WAITING.text(lost.member()) : null;
     }
 
-    /** Count the crash, because this member is about to replace or free a lost claim. */
+    /**
+     * Count a crash for the child. Called before this member replaces or frees the claim
+     * of a lost member.
+     */
     void recordTakeover(ChildRecord row) {
         Claim lost = lostClaim(row);
         if (lost != null && !this.member.membership().saidGoodbye(lost.member())) {
@@ -165,8 +180,8 @@ final class Quarantine {
     }
 
     /**
-     * Return whether a member was lost while a single suspect was on trial, which clears
-     * its other children of suspicion.
+     * Return whether a member's crash is attributed to one child, because that child was
+     * on trial there alone. The member's other children are then not suspected.
      */
     private boolean isExplained(MemberId lost) {
         return this.explained.computeIfAbsent(lost, (_) -> {
@@ -198,7 +213,7 @@ final class Quarantine {
         return this.member.membership().up().size() > Math.max(1, this.requiredMembers.getAsInt());
     }
 
-    /** Delay other suspects until this one has had enough time to crash this member. */
+    /** Delay the next trial until this child has had enough time to crash this member. */
     private void extendTurn(LocalChild started) {
         Duration observed = this.history.timeToCrash(started.key());
         Duration needed = observed.isZero() ? this.window.dividedBy(4)
@@ -242,7 +257,10 @@ final class Quarantine {
         return policy.mode() == RestartPolicy.Mode.TEMPORARY;
     }
 
-    /** Finish a round of decisions, before its registry commands are sent. */
+    /**
+     * Clear the caches and broadcast the new crash counts. Called after each batch of
+     * decisions, before its registry commands are sent.
+     */
     void flush() {
         this.explained.clear();
         this.healthy = null;
@@ -251,7 +269,7 @@ final class Quarantine {
     }
 
     /**
-     * Hold back a new local child if its claim has a quarantine mark.
+     * Hold back a new local child if its claim has a {@link QuarantineMark}.
      * @return whether the child is held back
      */
     boolean holds(LocalChild child, Claim claim) {
@@ -282,8 +300,8 @@ final class Quarantine {
     }
 
     /**
-     * Release the suspects whose member has returned. That member was paused or
-     * disconnected, so no child has crashed it.
+     * Release the children that are suspected of crashing a member that has now returned.
+     * That member was only paused or disconnected, so no child crashed it.
      */
     void membersChanged() {
         this.history.membersChanged();
@@ -336,7 +354,8 @@ final class Quarantine {
      * without a crash.
      */
     private List<LocalChild> nextGroup() {
-        // A member that has just joined may not have its copy of the registry yet.
+        // Do not rely on a member that has just joined to survive a crash of this one: it
+        // may not have its copy of the registry yet.
         boolean spare = canSpareMember()
                 && this.member.membership().lastArrival().plus(MembershipView.SILENCE).isBefore(this.member.now());
         List<LocalChild> ready = new ArrayList<>(this.queue);
@@ -351,8 +370,8 @@ final class Quarantine {
         }
         this.onTrial.forEach(this::extendTurn);
         this.member
-            .warn(("Starting a trial of %d suspect(s), beginning with child %s. These children may crash their "
-                    + "member: members were lost right after taking them over. %d more suspect(s) wait for a trial "
+            .warn(("Starting a trial of %d child(ren), beginning with %s, to see whether they crash this member. "
+                    + "Other members were lost right after taking them over. %d more are waiting for a trial "
                     + "(processhub.restart.crash-window).")
                 .formatted(this.onTrial.size(), this.onTrial.getFirst().key(),
                         this.queue.size() - this.onTrial.size()));
@@ -364,8 +383,8 @@ final class Quarantine {
     }
 
     /**
-     * Release a suspect. The reconciler writes the new error text to the registry before
-     * it starts the child.
+     * Allow a suspect to start. {@link Reconciler} first writes the given {@link
+     * QuarantineMark} text to the registry, and then starts the child.
      */
     private void release(LocalChild child, @Nullable String mark) {
         child.release(mark);

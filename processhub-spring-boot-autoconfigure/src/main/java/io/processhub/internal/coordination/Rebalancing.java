@@ -21,8 +21,8 @@ final class Rebalancing {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /**
-     * The time after which a redistribution is reported as incomplete. A child may never
-     * end, or never be taken over.
+     * The time after which a redistribution is reported as incomplete. The limit is
+     * needed because a child may never end, or never be taken over.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -84,8 +84,9 @@ final class Rebalancing {
     }
 
     /**
-     * End the redistribution if it has settled. This waits for the second scan, which
-     * follows each membership change after the retry delay.
+     * End the redistribution if no child remains to be moved or taken over. It does not
+     * end until the retry delay has passed since the last membership change, because all
+     * children are checked a second time then.
      */
     private void check() {
         boolean given = !this.member.now().isBefore(this.lastChange.plus(this.retryDelay));

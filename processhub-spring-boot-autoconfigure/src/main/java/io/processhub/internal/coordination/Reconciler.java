@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares, for each child, what should run on this member with what is running, and
- * corrects the difference. The desired state follows from the child's record (which
- * members hold a claim) and its owners (which members should). Events only determine when
- * a child is reconciled.
+ * corrects the difference. What should run follows from the child's registry record and
+ * from the members that the distribution strategy selects. Messages and other inputs only
+ * determine when a child is checked.
  */
 final class Reconciler {
 
@@ -102,8 +102,9 @@ final class Reconciler {
     }
 
     /**
-     * Return whether this member has no work left for its children. Neither stuck
-     * children nor a quorum that does not return prevent it from leaving.
+     * Return whether this member has finished handing over its children. Stuck children
+     * are ignored. If the quorum is missing and no longer expected to return, it is
+     * enough that the children have stopped.
      */
     boolean hasHandedOver() {
         if (this.quorum.status().isMissing()) {
@@ -123,7 +124,8 @@ final class Reconciler {
     }
 
     /**
-     * Stop a child because the quorum is missing. Nothing else is decided without one.
+     * Stop a child because the quorum is missing. No other decision is made until the
+     * quorum returns.
      */
     private void suspend(ChildKey key) {
         LocalChild child = this.children.get(key);
@@ -232,7 +234,10 @@ final class Reconciler {
         }
     }
 
-    /** Handle a child that has yet to switch to its record's newer claim, or to end. */
+    /**
+     * Handle a running child whose claim in the registry has a higher epoch than the one
+     * it runs under. The child has yet to switch to that claim, or to end.
+     */
     private void reconcileNewerClaim(ChildRecord row, Claim claim, LocalChild child) {
         if (child.isRunningOrFreezing() && row.isRemoved()) {
             this.children.stop(child);
@@ -243,8 +248,8 @@ final class Reconciler {
     }
 
     /**
-     * Handle a claim of this member that has no local child yet. The holder honors the
-     * claim regardless of which member created it.
+     * Handle a child that the registry assigns to this member but that has not been
+     * started here. It does not matter which member created the claim.
      */
     private void reconcileGranted(ChildRecord row, Claim claim) {
         if (row.isRemoved()) {
@@ -254,12 +259,14 @@ final class Reconciler {
             this.decisions.add(row);
         }
         else if (!this.member.membership().self().knows(row.spec().type())) {
-            // A member that has the type can take the claim and start from scratch.
+            // This member lacks the child's type. Release the claim, so that a member
+            // that has the type can start the child from scratch.
             this.claims.release(row, claim);
         }
         else if (this.roles.permit(row.key(), claim)) {
             this.restarts.start(row, claim);
-            // Earlier versions transfer parked children with the state FAILED.
+            // Check the child again if it is a standby or its claim is still marked
+            // FAILED. Older ProcessHub versions transfer parked children with that state.
             if (claim.role() == Role.PASSIVE || claim.state() == Claim.State.FAILED) {
                 this.member.work().soon(row.key());
             }

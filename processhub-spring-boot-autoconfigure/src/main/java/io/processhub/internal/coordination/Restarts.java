@@ -23,9 +23,9 @@ import io.processhub.restart.RestartDecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the incarnations of local children. It starts the first incarnation, ends an
- * incarnation when the arguments change or a restart is requested, restarts children
- * according to their policies, and publishes an event when a child is parked.
+ * Starts and restarts the children on this member. A child is restarted when its
+ * arguments change, when a restart is requested, or as its restart policy specifies. An
+ * event is published when a child is parked.
  */
 final class Restarts {
 
@@ -60,8 +60,8 @@ final class Restarts {
     private final SequencedSet<ChildKey> starting = new LinkedHashSet<>();
 
     /**
-     * The types of permanent children that return immediately, so that each type is
-     * logged only once.
+     * The child types for which the warning about an immediately returning {@code run}
+     * method has been logged. It is logged only once per type.
      */
     private final Set<String> returning = new HashSet<>();
 
@@ -151,8 +151,8 @@ final class Restarts {
     }
 
     /**
-     * Request a restart by incrementing the incarnation in the claim. The holder, which
-     * can be any member, restarts the child when it sees the updated record.
+     * Request a restart by incrementing the incarnation number in the registry. The
+     * member that runs the child restarts it when it sees the updated record.
      */
     void restart(CoordinatorInput.Restart request) {
         ChildRecord row = this.registry.view().get(request.key());
@@ -194,7 +194,8 @@ final class Restarts {
         this.arrivals.started(spec.key());
         boolean arriving = child.isArriving();
         if (this.quarantine.holds(child, claim)) {
-            // The move is complete, although the child does not run.
+            // The child is held back. Report its move as complete anyway, so that the
+            // previous member does not wait for it.
             this.arrivals.up(spec.key(), arriving);
         }
         this.children.add(child);
@@ -238,9 +239,10 @@ final class Restarts {
     }
 
     /**
-     * Abort a child whose state was opened under a greater epoch. If the registry still
-     * assigns the child to this member, its claim is renewed under an even greater epoch.
-     * Otherwise the map's response identifies the holder.
+     * Abort a child because another instance has opened its stored state under a greater
+     * epoch. This member then tries to renew its claim under an even greater epoch. If
+     * the registry no longer assigns the child to this member, the response shows which
+     * member has it.
      */
     void superseded(CoordinatorInput.ClaimSuperseded superseded) {
         LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
@@ -254,9 +256,9 @@ final class Restarts {
     }
 
     /**
-     * Abort a fenced incarnation. Once an incarnation has reported that it is inactive,
-     * the application may have acted on that, so it must never become active again. If
-     * the child still belongs here, a new incarnation replaces it.
+     * Abort a child that has told the application that it is no longer active. The
+     * application may have acted on that, so the same instance must never become active
+     * again. If the child still belongs on this member, it is restarted.
      */
     void fenced(CoordinatorInput.ChildFenced fenced) {
         LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());

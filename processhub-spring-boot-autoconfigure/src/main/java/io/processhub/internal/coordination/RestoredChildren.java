@@ -14,7 +14,8 @@ import io.processhub.internal.registry.RegistryView;
 
 /**
  * Throttles the takeover of children that were restored from the durable store. Takeovers
- * begin once the cluster has settled and then proceed at a limited rate.
+ * begin once no further member has joined for a while, and then proceed at a limited
+ * rate.
  */
 final class RestoredChildren {
 
@@ -28,7 +29,8 @@ final class RestoredChildren {
     private final SequencedSet<ChildKey> waiting = new LinkedHashSet<>();
 
     /**
-     * The children that have been admitted, and do not wait again on a second attempt.
+     * The children that have passed the rate limit. They do not wait again if their
+     * takeover is retried.
      */
     private final Set<ChildKey> admitted = new HashSet<>();
 

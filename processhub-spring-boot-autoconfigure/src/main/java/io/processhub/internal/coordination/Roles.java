@@ -16,10 +16,10 @@ import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the roles of a child's replicas, and which claims need a grant from the
- * quorum. If at most one replica may be active, the voters reserve the child for that
- * replica, and its claim is called <em>fenced</em>. Other claims need only their member's
- * lease.
+ * Determines the roles of a child's replicas, and which replicas need a <em>grant</em>: a
+ * reservation of the child for one member, made by the voters. Under a quorum strategy,
+ * the active replica needs a grant if only one replica may be active. Its claim is then
+ * called <em>fenced</em>. All other replicas need only their member's lease.
  */
 final class Roles {
 
@@ -42,19 +42,26 @@ final class Roles {
         return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive();
     }
 
-    /** Return whether a child may run under its claim now. If not, request the grant. */
+    /**
+     * Return whether a child may run under its claim now. If not, ask the voters to
+     * reserve the child for this member.
+     */
     boolean permit(ChildKey key, Claim claim) {
         return !isFenced(claim.role()) || this.quorum.grants().permit(key, claim.epoch());
     }
 
     /**
-     * Return whether the voters reserve a child for this member, but under a later epoch.
+     * Return whether the voters reserve a child for this member under a higher epoch than
+     * that of the claim.
      */
     boolean isAhead(ChildKey key, Claim claim) {
         return isFenced(claim.role()) && this.quorum.grants().isAhead(key, claim.epoch());
     }
 
-    /** Return whether a local child has lost the grant for its epoch. */
+    /**
+     * Return whether the voters no longer reserve a local child for this member under the
+     * epoch that it runs with.
+     */
     boolean isTakenAway(LocalChild child) {
         return isFenced(child.role()) && this.quorum.lease().epochOf(child.key()) != child.epoch();
     }
@@ -83,10 +90,10 @@ final class Roles {
     }
 
     /**
-     * Return whether a claim that is not fenced may be added, and schedule a retry if
-     * not. A quorum must have confirmed this member since the last departure, because the
-     * minority side of a partition must not write records that supersede those of the
-     * majority.
+     * Return whether a claim that needs no grant may be added now, and schedule a retry
+     * if not. A quorum must have renewed this member's lease since a member last left.
+     * Otherwise this member could be on the minority side of a partition, and its records
+     * could later overwrite those of the majority.
      */
     private boolean mayAdd(ChildKey key) {
         Instant confirmed = this.quorum.voting().isRequired() ? this.quorum.lease().until() : Instant.MAX;
@@ -108,8 +115,9 @@ final class Roles {
     }
 
     /**
-     * Return whether a replica moves hot. A standby does not. Neither does a single
-     * active replica without handover, because it would overlap with its successor.
+     * Return whether a replica moves by hot swap. A standby never does. If only one of
+     * several replicas may be active, it moves by hot swap only with handover, because
+     * two instances would otherwise be active at once.
      */
     boolean movesHot(Role role) {
         boolean overlaps = this.strategies.copies() == 1 || !this.strategies.hasOneActive();
@@ -163,9 +171,9 @@ final class Roles {
     }
 
     /**
-     * Return the standby on an owner that is promoted when the replica with the given
-     * claim has ended. Returns {@code null} if there is none, or if the given claim is
-     * not that of the single active replica.
+     * Return the standby to promote once the replica with the given claim has ended. Only
+     * standbys on the given owners qualify. Returns {@code null} if there is none, or if
+     * the given claim is not that of the single active replica.
      */
     @Nullable Claim standbyToPromote(ChildRecord row, Claim held, List<Member> owners) {
         if (held.role() != Role.ACTIVE || !this.strategies.hasOneActive()) {
@@ -197,8 +205,9 @@ final class Roles {
 
     /**
      * Return the role that a replica should have. If the strategy makes all replicas
-     * active, the role is active. If it allows only one and several are active, only the
-     * first owner among them stays active. In all other cases the role is unchanged.
+     * active, that is the active role. If it allows only one active replica but several
+     * are active, only the one that comes first in the list of owners stays active. In
+     * all other cases the role is unchanged.
      */
     Role expectedRole(ChildRecord row, Claim held, List<Member> owners) {
         Role others = this.strategies.role(Math.max(1, this.strategies.copies() - 1));
@@ -222,8 +231,9 @@ final class Roles {
     }
 
     /**
-     * Return the role in which this member, an owner without a claim, should take one, or
-     * {@code null} if another member must go first.
+     * Return the role in which this member should start a replica of the child, or {@code
+     * null} if another member must become active first. This member must be an owner that
+     * has no claim yet.
      */
     @Nullable Role toTake(ChildRecord row, List<Member> owners, int place) {
         if (!this.strategies.hasOneActive()) {

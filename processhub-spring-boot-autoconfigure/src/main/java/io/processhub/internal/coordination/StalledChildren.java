@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects children that should be running but have not run for 30 s, whatever the cause.
- * It logs and counts them by the step that they are waiting for, and queues them for
- * reconciliation. The step is derived from the current state, so detection does not
+ * It logs and counts them by what they are waiting for, and queues them for
+ * reconciliation. The cause is derived from the current state, so detection does not
  * depend on a notification that may have been lost.
  * <p>
  * Each member reports the children that it has claimed. The oldest member also reports
@@ -79,8 +79,8 @@ final class StalledChildren {
     }
 
     /**
-     * Reset the stall time of a child that has started, even if it stops again before the
-     * next check.
+     * Reset the stall time of a child that has started. The periodic check alone would
+     * miss a child that starts and stops again between two checks.
      */
     void started(ChildKey key) {
         this.stalls.remove(key);
@@ -147,7 +147,7 @@ final class StalledChildren {
         if (claim == null || !waitsHere) {
             return StallStep.OWNER;
         }
-        // A child that has its grant, or needs none, is waiting for a failing command.
+        // If the child is not waiting for the voters, a registry command must be failing.
         boolean granted = !this.roles.isFenced(claim.role()) || this.quorum.lease().epochOf(row.key()) >= claim.epoch();
         return granted ? StallStep.REGISTRY : StallStep.GRANT;
     }

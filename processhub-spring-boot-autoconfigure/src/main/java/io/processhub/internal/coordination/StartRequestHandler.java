@@ -30,14 +30,15 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's side of a start: handles the start requests that any member, including this
- * one, sends to this member.
+ * Handles the start requests that this member receives as a child's owner. They can come
+ * from any member, including this one. {@link StartRequests} is the sending side.
  */
 final class StartRequestHandler {
 
     /**
-     * How often a request is forwarded before the receiver serves it regardless of
-     * ownership. A later migration corrects the placement.
+     * The maximum number of times that a request is forwarded. After that, the receiver
+     * starts the child even if it is not the owner, and a migration corrects the
+     * placement.
      */
     private static final int MAX_HOPS = 3;
 
@@ -192,17 +193,17 @@ final class StartRequestHandler {
     }
 
     /**
-     * Return whether an earlier recipient of the same request has already created the
-     * record, typically a member that has since died. The request is acknowledged once
-     * the child has been taken over.
+     * Return whether the same request has already created the child's record, typically
+     * on another member that has since died. The request is then acknowledged once the
+     * child has been taken over.
      */
     private boolean isOrphaned(Order order, @Nullable ChildRecord row) {
         return row != null && !row.isRemoved() && row.startId() == order.request;
     }
 
     /**
-     * Withdraw the start of a child whose bean was awaited but could not be created, as
-     * if the child had never been started.
+     * Undo a start if the caller is waiting for the child's bean and the bean could not
+     * be created. The result is as if the child had never been started.
      */
     private boolean withdrawUnbuilt(Order order, @Nullable ChildRecord row) {
         if (!order.awaitBuilt || row == null || row.isRemoved() || row.startId() != order.request) {
@@ -229,8 +230,9 @@ final class StartRequestHandler {
     }
 
     /**
-     * Return whether a request has expired. A request that awaits the bean has more time,
-     * unless this member is draining.
+     * Return whether a request has expired. A request that waits for the bean to be
+     * created gets {@link #BEAN_CREATION_TIMEOUT} in addition, unless this member is
+     * draining.
      */
     private boolean isExpired(Order order) {
         boolean patient = order.awaitBuilt && !this.member.isDraining();
@@ -244,7 +246,7 @@ final class StartRequestHandler {
             return true;
         }
         if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
-            // Starting the child again would undo the stop.
+            // The child has been stopped. Reject the request, which would undo that stop.
             fail(order, new ChildError.Refused(row.key(), Message.StartResponse.STOPPED));
             return true;
         }
@@ -266,8 +268,9 @@ final class StartRequestHandler {
     }
 
     /**
-     * Issue the next registry command for a request. A record in the view is confirmed
-     * before it is relied on, because the map may have lost it.
+     * Issue the next registry command for a request. If this member's copy of the
+     * registry already has the child, first confirm the record with the registry map,
+     * which may have lost it.
      */
     private boolean call(Order order, @Nullable ChildRecord row) {
         if (row != null && row.isRemoved() && !row.claims().isEmpty()) {
@@ -292,8 +295,8 @@ final class StartRequestHandler {
     }
 
     /**
-     * Read the record from the map, because the voters reserve the child for another
-     * member although the view has no record of it.
+     * Read the child's record from the registry map if this member has no copy of it. The
+     * voters reserve the child for another member, so the record probably exists.
      */
     private boolean readHolder(Order order, @Nullable ChildRecord row) {
         if (row != null || order.confirmed) {

@@ -22,9 +22,10 @@ import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
 
 /**
- * The caller's side of a start: tracks the application's start requests on this member
- * until all responses have arrived and all children have their replicas. The first owner
- * of a child responds, and the other replicas are observed in the child's record.
+ * Tracks the application's start requests on this member until all responses have arrived
+ * and all children have their replicas. Only the first owner of a child responds (see
+ * {@link StartRequestHandler}). This member learns of the other replicas from the child's
+ * registry record.
  */
 final class StartRequests {
 
@@ -175,9 +176,9 @@ final class StartRequests {
     }
 
     /**
-     * Add an acknowledged start to the view. The child then survives even if the record's
-     * broadcast is delayed and all members that have the record die. Version 0 ensures
-     * that any real record replaces this one.
+     * Add a child whose start was acknowledged to this member's copy of the registry. The
+     * child then survives even if all other members that have its record die before the
+     * record arrives here. Version 0 ensures that the real record replaces this one.
      */
     private void addToView(ChildSpec spec, Claim claim, long request) {
         this.registry.apply(new ChildRecord(spec, claim.epoch(), 0, List.of(claim), request, 0));
@@ -230,7 +231,10 @@ final class StartRequests {
         }
     }
 
-    /** Resend the requests whose recipient has left to the new owners. */
+    /**
+     * If a request was sent to a member that has left, resend it to the child's new
+     * owner.
+     */
     void membersChanged() {
         for (PendingStart start : List.copyOf(this.pending.values())) {
             route(start, start.unacknowledged().stream().filter((spec) -> {
@@ -268,8 +272,9 @@ final class StartRequests {
     }
 
     private void complete(PendingStart start) {
-        // A start that never undoes a stop is harmless at any time, whereas withdrawing
-        // it would count as a stop.
+        // Track failed starts that may still take effect, so that they can be undone.
+        // Skip requests that never restart a stopped child: they are harmless at any
+        // time, and undoing one would mark the child as stopped.
         if (!start.call().unlessStopped()) {
             this.lateStarts.add(start.call().request(), start.inDoubt());
         }

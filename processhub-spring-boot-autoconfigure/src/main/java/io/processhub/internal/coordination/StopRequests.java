@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the application's stop requests on this member. A stop first marks the child's
- * record as removed. The holders then release their claims as their instances end.
+ * record as removed. Each member that runs the child then stops it and releases its
+ * claim.
  */
 final class StopRequests {
 
@@ -45,8 +46,8 @@ final class StopRequests {
     private final Map<ChildKey, List<Stop>> byKey = new HashMap<>();
 
     /**
-     * Children that appear to have no holder, pending the quorum's confirmation that this
-     * member is not partitioned.
+     * The children that appear to have ended. Their stop is acknowledged once a quorum
+     * confirms that this member is not cut off by a network partition.
      */
     private final Set<ChildKey> unconfirmed = new LinkedHashSet<>();
 
@@ -62,8 +63,8 @@ final class StopRequests {
         private final CoordinatorInput.Stop call;
 
         /**
-         * The timestamp of this request's removals, which identifies them even after a
-         * retry.
+         * The timestamp that this request writes into the records it removes. It
+         * identifies them as removed by this request, even after a retry.
          */
         private final long begunAt;
 
@@ -86,17 +87,21 @@ final class StopRequests {
         private final Pending call;
 
         /**
-         * The holders at the time of the removal, or {@code null} until the map confirms
-         * it.
+         * The members that had a claim when the record was removed, or {@code null} until
+         * the registry map confirms the removal.
          */
         private @Nullable List<MemberId> holders;
 
         /**
-         * The ID of the start to undo, or {@code null} until this member knows of one.
+         * The ID of the start request that created the child, or {@code null} if it is
+         * not known yet.
          */
         private @Nullable Long startId;
 
-        /** The holders under that start, according to this member's view. */
+        /**
+         * The members that had a claim when {@link #startId} was set, according to this
+         * member's copy of the registry.
+         */
         private List<MemberId> before = List.of();
 
         /** Whether a removal may have been executed without a response. */
@@ -104,14 +109,17 @@ final class StopRequests {
 
         private Instant removedAt = Instant.MIN;
 
-        /** When this member first observed that the child had no holder. */
+        /** When this member first observed that the child had ended on all members. */
         private @Nullable Instant endedAt;
 
         Stop(Pending call) {
             this.call = call;
         }
 
-        /** Bind this stop to the record's start, unless it is already bound to one. */
+        /**
+         * Remember which start request created the child, unless one is already
+         * remembered.
+         */
         void bindTo(@Nullable ChildRecord row) {
             if (this.startId == null && row != null) {
                 this.startId = row.startId();
@@ -174,8 +182,9 @@ final class StopRequests {
     }
 
     /**
-     * Create the removal command. It names the start that it undoes, if known, because
-     * the child may be started again before the command is executed or retried.
+     * Create the command that removes a child. If known, the command names the start
+     * request that created the child. It then has no effect on a child that is started
+     * again before the command is executed or retried.
      */
     private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
         stop.bindTo(row);
@@ -189,7 +198,7 @@ final class StopRequests {
 
     /**
      * Repeat a removal that was executed before or during a loss of quorum. It may have
-     * been written on a side of a partition whose records were discarded in the merge.
+     * been written during a network partition, and discarded when the partition healed.
      */
     private void repeatIfQuorumWasLost(Stop stop) {
         if (stop.holders != null && stop.removedAt.isBefore(this.quorum.lease().validSince())) {
@@ -226,7 +235,10 @@ final class StopRequests {
         this.unconfirmed.clear();
     }
 
-    /** Return whether the removed child has no holder left, or has been started again. */
+    /**
+     * Return whether the stopped child has ended on all members, or has been started
+     * again.
+     */
     private boolean hasEnded(Stop stop, @Nullable ChildRecord row) {
         return row == null || !Objects.equals(row.startId(), stop.startId)
                 || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isDown(claim.member()));
@@ -278,9 +290,10 @@ final class StopRequests {
     }
 
     /**
-     * Handle a child that has been started again since the start to undo. If an
-     * unconfirmed removal by this stop may have ended that start, the stop is complete.
-     * Otherwise the view was outdated, and the child must still be stopped.
+     * Handle a child that was created by a different start request than this stop
+     * expected. If a removal by this stop received no response, it may have stopped the
+     * expected child, so the stop is complete. Otherwise this member's copy of the
+     * registry was outdated, and the current child must still be stopped.
      */
     private void onStartedAgain(ChildKey key, Stop stop) {
         if (stop.inDoubt && stop.before.isEmpty()) {

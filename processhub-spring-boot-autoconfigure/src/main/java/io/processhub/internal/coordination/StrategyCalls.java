@@ -119,7 +119,8 @@ final class StrategyCalls {
     }
 
     /**
-     * Return whether the member that receives a start request runs the child, if it can.
+     * Return whether a member that receives a start request should run the child itself
+     * if it can, without checking that it is the owner.
      */
     boolean trustsCaller() {
         return this.distributionGuard.invoke(() -> this.owners.get().distribution().trustsCaller(), false);

@@ -7,8 +7,9 @@ import io.processhub.coordination.RecoverySettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rate limiter that admits no takeovers until the cluster has settled, and then a fixed
- * number per second. Unused permits expire after 100 ms, which prevents bursts.
+ * Limits the rate of takeovers. It admits none until no member has joined for the
+ * configured <em>settling time</em>, and then a fixed number per second. Unused permits
+ * expire after 100 ms, which prevents bursts.
  */
 final class TakeoverRateLimiter {
 

@@ -8,12 +8,15 @@ package io.processhub.internal.migration;
 public final class MoveBatches {
 
     /**
-     * The minimum concurrency for a leaving member. Each child is down for longer, but
-     * the member leaves sooner.
+     * The minimum number of concurrent moves for a leaving member. With this many, each
+     * child is down for longer than in an ordinary move, but the member leaves sooner.
      */
     private static final int MIN_WHEN_LEAVING = 256;
 
-    /** The next batch begins when at most {@code max / REST} moves remain in flight. */
+    /**
+     * The next batch begins when the moves in flight drop to the maximum divided by this
+     * number.
+     */
     private static final int REMAINDER_DIVISOR = 3;
 
     private MoveBatches() {

@@ -36,8 +36,9 @@ public final class MoveQueue {
     private static final int GROWTH = 2;
 
     /**
-     * The waiting children, sorted by bucket. Children whose records and state are stored
-     * together then move together, which needs a few map calls instead of one per child.
+     * The children that are waiting to move, sorted by where their data is stored.
+     * Children that are stored together then move together, which needs a few map calls
+     * instead of one per child.
      */
     private final SortedSet<ChildKey> waiting;
 
@@ -103,7 +104,9 @@ public final class MoveQueue {
         private Instant since = Instant.MAX;
 
         /**
-         * Can be set before the map has responded, because the target also reads the map.
+         * Whether the target has reported that the child is running. The report can
+         * arrive before the registry map confirms the transfer to this member, because
+         * the target also reads the map.
          */
         private boolean arrived;
 
@@ -143,7 +146,8 @@ public final class MoveQueue {
         }
 
         /**
-         * Return the member on which the child is expected to arrive, or {@code null}.
+         * Return the member whose report that the child is running is still awaited, or
+         * {@code null} if there is none.
          */
         public @Nullable MemberId awaitedAt() {
             return (this.step == Step.LEAVING && !this.arrived) ? this.target : null;
@@ -312,9 +316,9 @@ public final class MoveQueue {
 
     /**
      * Begin the next moves, ramping up for each target. A newly joined member is slow,
-     * and children that wait for it to warm up run nowhere. It therefore receives few
+     * and children are down while they wait for it to warm up. It therefore receives few
      * children at first, and more as they start.
-     * @param slow the moving children that do not count toward the limit
+     * @param slow the children that are slow to stop, which do not count toward the limit
      */
     public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
         if (this.waiting.isEmpty() && this.moving.isEmpty() && this.away.isEmpty()) {

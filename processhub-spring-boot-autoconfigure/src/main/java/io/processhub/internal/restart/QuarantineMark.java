@@ -5,18 +5,27 @@ import io.processhub.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a child is suspected of crashing its members. The mark is stored as the
- * claim's error text, so it moves with the claim and members of earlier versions can read
- * the record. Members of different versions compare the prefixes, which must therefore
- * never be reworded.
+ * The status of a child that is suspected of crashing its members. Such a child gets a
+ * <em>trial</em>: it is started apart from the other suspected children, to see whether
+ * its member crashes.
+ * <p>
+ * The status is stored as the claim's error text. It therefore moves with the claim, and
+ * members that run an older ProcessHub version can still read the record. Members of
+ * different versions compare the prefixes, which must never be reworded.
  */
 public enum QuarantineMark {
 
-    /** The child has not been started yet, because suspects are started in turns. */
+    /**
+     * The child has not been started yet, because suspected children are started one
+     * group at a time.
+     */
     WAITING("Waiting for a trial start: ",
             "several members in a row were lost right after taking this child over, most recently %s."),
 
-    /** The child is the only suspect that its member has started recently. */
+    /**
+     * The child is running, and is the only suspected child that its member has started
+     * recently.
+     */
     ON_TRIAL("On trial: ", "this child is quarantined if its member, %s, is lost now."),
 
     /** The child is not started, because the cluster would not survive another crash. */
@@ -24,7 +33,10 @@ public enum QuarantineMark {
             "this child ran on two members that were lost in quick succession, most recently %s, "
                     + "and the cluster cannot afford to lose another. Restart the child to release it now."),
 
-    /** The child's member was lost while the child was on trial. */
+    /**
+     * The child is quarantined, because its member was lost while it was {@link
+     * #ON_TRIAL}.
+     */
     CONFIRMED("Quarantined: ",
             "several members in a row were lost right after starting this child, most recently %s. "
                     + "Fix the cause, then restart the child to release it."),
@@ -44,7 +56,10 @@ public enum QuarantineMark {
         this.explanation = explanation;
     }
 
-    /** Return the mark in the error text of a claim, or null if it has none. */
+    /**
+     * Return the constant that the error text of a claim starts with, or {@code null} if
+     * there is none.
+     */
     public static @Nullable QuarantineMark of(@Nullable String error) {
         if (error != null) {
             for (QuarantineMark mark : ALL) {
@@ -56,12 +71,15 @@ public enum QuarantineMark {
         return null;
     }
 
-    /** Return whether the child is parked under this claim as a suspect. */
+    /**
+     * Return whether the claim shows a child that is parked because it may have crashed a
+     * member.
+     */
     public static boolean isQuarantined(Claim claim) {
         return claim.state() == Claim.State.FAILED && of(claim.error()) != null;
     }
 
-    /** Return whether a child with this mark is parked. */
+    /** Return whether a child with this status is parked. */
     public boolean parks() {
         return this != WAITING && this != ON_TRIAL;
     }
