@@ -59,8 +59,9 @@ final class AfterCommit {
         }
 
         /**
-         * Used instead of {@link #afterCommit()}, which is not called for
-         * synchronizations that are registered by other after-commit callbacks.
+         * Run the work if the transaction has committed, and cancel it otherwise. {@link
+         * #afterCommit()} is not used, because Spring does not call it for
+         * synchronizations that other after-commit callbacks register.
          */
         @Override
         public void afterCompletion(int status) {
@@ -91,7 +92,10 @@ final class AfterCommit {
 
     }
 
-    /** A future that rejects waits inside its own transaction, which would deadlock. */
+    /**
+     * A future that throws if the transaction's own thread waits for it before the
+     * transaction ends, which would deadlock.
+     */
     private static final class AfterCommitFuture<T> extends CompletableFuture<T> {
 
         private final AtomicReference<@Nullable Thread> owner;

@@ -18,7 +18,11 @@ import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
-/** Sends each call through the hub's current run, so that proxies survive a restart. */
+/**
+ * Creates client proxies and sends calls to children. Each call looks up the current
+ * {@link HubRun}, so that a proxy keeps working after the hub is stopped and started
+ * again.
+ */
 record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     private static final ChildClient.Signature DELETE = new ChildClient.Signature(ChildMethods.DELETE, new Type[0],
@@ -74,8 +78,9 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                     null));
         }
         if (entity) {
-            // Like a start, a call from one of the application's runners must not wait
-            // for it.
+            // Start accepting children now. An ApplicationRunner that calls an entity
+            // would otherwise wait for the application to become ready, which needs that
+            // runner to return.
             run.takeChildren();
         }
         return run.calls().call(key, method, args, timeout, idempotencyKey);
@@ -92,8 +97,9 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                             + ". Select one with CallOptions.withEntityType.");
         }
         if (type != null && !local.contains(type) && (this.types.names().contains(type) || !isKnownElsewhere(type))) {
-            throw new IllegalArgumentException("entity type: " + type
-                    + " (expected: a type of this hub that has an idleTimeout and implements " + api.getName() + ")");
+            throw new IllegalArgumentException("This hub has no entity type '" + type + "' that implements "
+                    + api.getName() + ". Pass the name of such a type to CallOptions.withEntityType; its class"
+                    + " needs an idleTimeout.");
         }
         return EntityKeys.of((type != null) ? type : local.getFirst(), id);
     }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 
 /**
  * Deletes the checkpoints of stopped children: when the last claim is released, and again
- * when the registry record is purged. A checkpoint that is missed only wastes space,
- * because a child that is later started with the same ID does not inherit it.
+ * when the registry record is purged. A checkpoint that is left behind only wastes space,
+ * because a new child with the same ID does not inherit it.
  */
 final class CheckpointCleaner {
 

@@ -16,17 +16,17 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Ensures that children run only while the beans they may use are available. The hubs
- * hand over their children before anything in this context or a parent context closes.
- * They also do so before any lifecycle bean stops because the context is stopped or
- * paused, and accept children again once the last of those beans has restarted.
+ * Ensures that children run only while the beans they may use are available. When this
+ * application context or a parent closes, the hubs hand over their children before any
+ * bean is closed. When the context is stopped or paused, they do so before any lifecycle
+ * bean stops. They accept children again once all of those beans have restarted.
  */
 public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, DisposableBean,
         ApplicationListener<ContextClosedEvent>, PriorityOrdered {
 
     private final ConfigurableListableBeanFactory beans;
 
-    /** This context and its ancestors. */
+    /** This application context and its ancestors. */
     private final List<ConfigurableApplicationContext> contexts;
 
     private String name = "";
@@ -50,7 +50,8 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
     public void start() {
         this.running = true;
         this.contexts.forEach((context) -> context.addApplicationListener(this));
-        // Beans within a phase are unordered, but a dependent bean stops first.
+        // Make this bean depend on all other lifecycle beans, so that it stops first.
+        // Spring does not otherwise order the beans within a phase.
         Stream.of(this.beans.getBeanNamesForType(SmartLifecycle.class, false, false))
             .filter((other) -> !other.equals(this.name))
             .forEach((other) -> this.beans.registerDependentBean(other, this.name));
@@ -63,7 +64,9 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         this.running = false;
     }
 
-    /** Return the hubs of this context only. Parent contexts manage their own. */
+    /**
+     * Return the hubs of this application context only. Parent contexts manage their own.
+     */
     private Collection<HubLifecycle> hubs() {
         return this.beans.getBeansOfType(HubLifecycle.class, true, false).values();
     }
@@ -73,7 +76,10 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         return this.running;
     }
 
-    /** Run first, because executors reject tasks once they receive the close event. */
+    /**
+     * Receive the close event before all other listeners, because executors reject tasks
+     * once they have received it.
+     */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -84,7 +90,10 @@ public final class ChildrenLifecycle implements SmartLifecycle, BeanNameAware, D
         return false;
     }
 
-    /** Events of child contexts also arrive here and are ignored. */
+    /**
+     * Hand over the children when this application context or an ancestor closes. Events
+     * from descendant contexts also arrive here and are ignored.
+     */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (this.contexts.contains(event.getApplicationContext())) {

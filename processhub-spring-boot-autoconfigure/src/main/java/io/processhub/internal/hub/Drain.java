@@ -105,7 +105,8 @@ final class Drain {
 
     /** Complete the drain. Only stuck children remain on this member. */
     void drained() {
-        // Use a new thread, because waiting callers may occupy all threads of a pool.
+        // Complete the future on a new thread. A pool could have no free thread, because
+        // all of them may be waiting for this future.
         this.drained.completeAsync(() -> null, Threads.virtual("processhub-answer")::start);
     }
 
@@ -116,7 +117,8 @@ final class Drain {
             log.info("Hub {}: Drained this member; {}", this.hubId, describePlacement());
         }
         else {
-            log.warn("Hub {}: Drained this member; {}. The member cannot leave until these children have stopped: {}",
+            log.warn("Hub {}: Drained this member except for stuck children; {}. "
+                    + "The member cannot leave until these children have stopped: {}",
                     this.hubId, describePlacement(), named(left));
         }
     }
@@ -128,7 +130,8 @@ final class Drain {
 
     /**
      * Notify the other members that this member has left, unless a child still runs here.
-     * This is needed because the Hazelcast node may stay in the cluster without the hub.
+     * They would not notice otherwise, because the Hazelcast node may stay in the cluster
+     * after the hub has stopped.
      */
     void sayGoodbye(List<Member> members, Cluster cluster) throws InterruptedException {
         if (this.threads.alive().isEmpty()) {

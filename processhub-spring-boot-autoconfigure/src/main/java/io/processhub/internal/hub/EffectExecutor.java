@@ -27,7 +27,10 @@ import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Executes the coordinator's effects on the hub's loop, without blocking. */
+/**
+ * Executes the {@linkplain Effect actions} that the coordinator has decided on. Runs on
+ * the hub's event loop and never blocks.
+ */
 final class EffectExecutor {
 
     private static final Logger log = EscapingLogger.of(EffectExecutor.class);
@@ -59,7 +62,7 @@ final class EffectExecutor {
 
     private final FailureLog failures;
 
-    /** Consecutive outgoing messages, by destination node. */
+    /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
     EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
@@ -79,7 +82,10 @@ final class EffectExecutor {
         this.signals = signals;
     }
 
-    /** Execute the effects in order, after publishing one event for all their starts. */
+    /**
+     * Execute the actions in order. First publish a single event for all children that
+     * they start.
+     */
     void executeAll(List<Effect> effects) {
         publishStarts(effects);
         for (Effect effect : effects) {
@@ -97,9 +103,9 @@ final class EffectExecutor {
     }
 
     /**
-     * Report a failed effect instead of propagating the failure. The remaining effects
-     * must still be executed, and the coordinator waits for registry calls without a
-     * timeout.
+     * Log a failed action instead of throwing, so that the remaining actions are still
+     * executed. A failed registry call is also reported to the coordinator, which would
+     * otherwise wait for its response forever.
      */
     private void failed(Effect effect, Throwable failure) {
         this.failures.add(new Effect.LogFailure("Failed to execute " + effect.getClass().getSimpleName(), failure));

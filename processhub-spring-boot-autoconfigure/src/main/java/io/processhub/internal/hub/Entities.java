@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Activates entities, with an ordinary start request, when they are called or their alarm
- * is due. For each entity type, the oldest member that has the type polls the store for
- * due alarms. An active entity then fires its alarm itself, and an alarm that is missed
- * here is found by the next poll.
+ * Activates an entity when it is called or its alarm is due, using an ordinary start
+ * request. For each entity type, the oldest member that has the type polls the store for
+ * due alarms. Once activated, an entity fires its alarm itself. If an activation fails,
+ * the next poll finds the alarm again.
  */
 final class Entities {
 
@@ -40,7 +40,10 @@ final class Entities {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Limits the burst of activations after an outage. */
+    /**
+     * The maximum number of alarms read per poll, which limits the burst of activations
+     * after an outage.
+     */
     private static final int ALARMS_PER_POLL = 1000;
 
     private final MemberId self;
@@ -74,8 +77,8 @@ final class Entities {
 
     /**
      * Activate an entity unless it is active.
-     * @return its claim, if the response names one; fails with the reason why it cannot
-     * be activated now
+     * @return a stage that completes with the entity's claim if it was already active,
+     * and otherwise with {@code null}. It fails if the entity cannot be activated now.
      */
     CompletionStage<@Nullable Claim> activate(ChildKey key) {
         return this.requests.activate(List.of(EntityKeys.spec(key))).thenCompose((result) -> {
@@ -103,7 +106,10 @@ final class Entities {
         }
     }
 
-    /** The polling thread is not interrupted, because that would close its connection. */
+    /**
+     * Stop polling. The polling thread is not interrupted, because that would close its
+     * database connection.
+     */
     void close() {
         this.closed = true;
     }

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 
 /**
  * Logs failures that the hub recovers from. A repeated failure, such as a strategy that
- * throws in every round, is logged at most every ten seconds so that it cannot fill the
- * disk. Used only by the hub's loop.
+ * throws on every call, is logged at most every ten seconds so that it cannot fill the
+ * disk. Used only by the hub's event loop.
  */
 final class FailureLog {
 

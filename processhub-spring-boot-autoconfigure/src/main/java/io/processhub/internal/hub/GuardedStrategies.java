@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 
 /**
  * The distribution and redundancy strategies in effect, for callers outside the
- * coordinator. A failure in a method that has a safe fallback is logged, so that it
- * cannot prevent a child or the hub from starting. Methods that compute owners propagate
- * failures to the caller.
+ * coordinator. If a method has a safe fallback, a failure is logged and the fallback is
+ * returned, so that children and the hub can still start. Methods that compute owners
+ * propagate failures to the caller.
  */
 record GuardedStrategies(EffectiveSettings settings) implements DistributionStrategy, RedundancyStrategy {
 

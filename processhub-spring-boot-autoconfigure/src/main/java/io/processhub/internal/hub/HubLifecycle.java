@@ -29,9 +29,10 @@ import org.springframework.core.metrics.StartupStep;
 
 /**
  * Starts and stops a hub with its application context. The hub starts after the web
- * server. It accepts children and starts the configured ones once the application is
- * ready: after its runners have returned, or as soon as the application starts a child.
- * Stopping blocks until the children are handed over. Starting and stopping are
+ * server. It accepts children and starts the configured ones once the application's
+ * runners ({@code ApplicationRunner} and {@code CommandLineRunner} beans) have returned.
+ * If the application starts a child before then, the hub accepts children from that
+ * moment. Stopping blocks until the children are handed over. Starting and stopping are
  * idempotent and thread-safe.
  */
 public final class HubLifecycle
@@ -40,8 +41,9 @@ public final class HubLifecycle
     private static final Logger log = EscapingLogger.of(HubLifecycle.class);
 
     /**
-     * Starts after the web server, and stops after the web server's graceful shutdown
-     * (1024 below the default phase) has completed all requests.
+     * The lifecycle phase of the hub. The hub starts after the web server. It stops after
+     * the web server's graceful shutdown, which runs at {@code DEFAULT_PHASE - 1024}, has
+     * completed all requests.
      */
     static final int PHASE = DEFAULT_PHASE - 1536;
 
@@ -115,7 +117,10 @@ public final class HubLifecycle
                 || type == ApplicationReadyEvent.class;
     }
 
-    /** Events of child contexts also arrive here and are ignored. */
+    /**
+     * Start accepting children once the application is ready. Events from descendant
+     * application contexts also arrive here and are ignored.
+     */
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         switch (event) {
@@ -137,7 +142,10 @@ public final class HubLifecycle
         return context.containsLocalBean("springApplicationArguments");
     }
 
-    /** Wait with a timeout, because some runners never return. */
+    /**
+     * Wait for the application's runners, and accept children anyway after a timeout,
+     * because some runners never return.
+     */
     private void awaitRunners() {
         try {
             if (!this.ready.await(this.startupTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -151,7 +159,10 @@ public final class HubLifecycle
         }
     }
 
-    /** Begin polling the sources early, for a runner that waits for a refresh. */
+    /**
+     * Accept children and poll the sources even though the application is still starting.
+     * A runner that waits for a refresh would otherwise block startup.
+     */
     void takeChildrenIfStarting() {
         if (this.ready.getCount() > 0) {
             takeChildren();
@@ -223,7 +234,10 @@ public final class HubLifecycle
         }
     }
 
-    /** Return whether the application is ready, which it always is without a context. */
+    /**
+     * Return whether the application is ready. Always {@code true} if there is no
+     * application context.
+     */
     private boolean isUp() {
         return this.context == null || this.ready.getCount() == 0 && !this.paused;
     }
@@ -291,7 +305,8 @@ public final class HubLifecycle
     }
 
     private void runShutdownStep(Step step) {
-        // The caller may be a child: all child threads are daemon threads.
+        // Use another thread if the caller may be a child, which the step would
+        // interrupt. All child threads are daemon threads.
         if (Thread.currentThread().isDaemon()) {
             runOnNewThread(step);
         }
@@ -311,8 +326,9 @@ public final class HubLifecycle
     }
 
     /**
-     * Run the step on another thread. If a child is closing the application, the step
-     * interrupts that child, which must not abort the handover of the others.
+     * Run the step on another thread and wait for it, ignoring interrupts. If a child is
+     * closing the application, the step interrupts that child, and this must not abort
+     * the handover of the other children.
      */
     private void runOnNewThread(Step step) {
         Thread stopping = Threads.virtual("processhub-" + this.hub.id() + "-stop").start(() -> runOnThisThread(step));

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The event loop of a hub: the single thread that owns its state. In each round, it
- * passes the queued inputs to the coordinator as one batch and executes the effects.
+ * The event loop of a hub: the single thread that owns its state. Each iteration passes
+ * the queued inputs to the coordinator as one batch, and executes the actions that the
+ * coordinator returns.
  */
 final class HubLoop {
 
@@ -29,12 +30,15 @@ final class HubLoop {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
     /**
-     * Longer than any normal round and wait. Other members may soon consider this member
-     * lost.
+     * The time without progress after which a warning is logged. No normal iteration
+     * takes this long, and other members may soon consider this member lost.
      */
     private static final Duration LONG_PAUSE = Duration.ofSeconds(4);
 
-    /** The number of watchdog checks in {@link #LONG_PAUSE}, unless the JVM is paused. */
+    /**
+     * The number of {@link #checkBlocked} calls that occur within {@link #LONG_PAUSE},
+     * unless the JVM is paused.
+     */
     private static final int BLOCKED_CHECKS = 40;
 
     private final String hubId;
@@ -53,7 +57,10 @@ final class HubLoop {
 
     private @Nullable Instant awokeAt;
 
-    /** The number of watchdog checks during the current or most recent round. */
+    /**
+     * The number of {@link #checkBlocked} calls during the current or most recent
+     * iteration.
+     */
     private final AtomicInteger watchdogChecks = new AtomicInteger();
 
     private volatile boolean deciding;
@@ -62,7 +69,7 @@ final class HubLoop {
 
     /**
      * Create a loop that has not started.
-     * @param effects executes effects and must not block
+     * @param effects executes the coordinator's actions and must not block
      */
     HubLoop(String hubId, HubCoordinator coordinator, Consumer<List<Effect>> effects, InstantSource clock) {
         this.hubId = hubId;
@@ -76,7 +83,10 @@ final class HubLoop {
         this.thread.start();
     }
 
-    /** Return the longest recent wait of an input. May be called from any thread. */
+    /**
+     * Return the longest time that an input recently had to wait for the loop. May be
+     * called from any thread.
+     */
     Duration lag() {
         return this.lag.longest(System.nanoTime());
     }
@@ -109,8 +119,9 @@ final class HubLoop {
     }
 
     /**
-     * Detect a blocked loop. Called ten times per second by a watchdog thread. Counting
-     * calls instead of time excludes pauses of the whole JVM.
+     * Log a warning if the loop is blocked. Called ten times per second by a watchdog
+     * thread. It counts these calls instead of measuring time, so that a pause of the
+     * whole JVM is not mistaken for a blocked loop.
      */
     private void checkBlocked() {
         if (this.deciding && this.watchdogChecks.incrementAndGet() == BLOCKED_CHECKS) {
@@ -122,8 +133,8 @@ final class HubLoop {
     }
 
     /**
-     * Run one round. A failure loses the inputs of the round, which the periodic
-     * reconciliation compensates for.
+     * Process one batch of inputs. If that fails, the inputs are lost, and the periodic
+     * check of all children makes up for them.
      */
     private void decide(List<CoordinatorInput> signals) throws InterruptedException {
         this.lag.begin(System.nanoTime());
@@ -152,7 +163,10 @@ final class HubLoop {
         return signals.isEmpty() ? List.of(new CoordinatorInput.Tick()) : signals;
     }
 
-    /** Log a pause of the JVM, whether it occurred during a round or between rounds. */
+    /**
+     * Log a warning if the JVM was paused, whether the loop was working or waiting at the
+     * time.
+     */
     private void logPause(Instant now) {
         Instant before = this.awokeAt;
         this.awokeAt = now;

@@ -56,9 +56,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One run of a hub on this member, from a start to the next stop, with its own boot ID.
- * Connects the coordinator to the cluster and the children. Can be started once and
- * stopped once. Its components may be used from any thread.
+ * A hub on this member, from one start to the next stop. Restarting the hub creates a new
+ * instance, which has a new boot ID. Connects the coordinator to the cluster and the
+ * children. Can be started once and stopped once. Its components may be used from any
+ * thread.
  */
 final class HubRun {
 
@@ -68,12 +69,13 @@ final class HubRun {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofMillis(500);
 
     /**
-     * How long startup then waits for the registry. Exceeds the time for which members
-     * retry that request, so that a busy member or a lost response only delays startup.
+     * How long startup waits for a copy of the registry from the other members. This is
+     * longer than the request for it is retried, so that a busy member or a lost response
+     * only delays startup.
      */
     private static final Duration FIRST_SYNC_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The base-2 logarithm of the range of request numbers reserved for each run. */
+    /** Each start of the hub gets its own range of 2<sup>40</sup> request numbers. */
     private static final int REQUEST_NUMBER_BITS = 40;
 
     /** How long shutdown waits for the arbiter to record this member's departure. */
@@ -102,12 +104,18 @@ final class HubRun {
 
     private final HubCoordinator coordinator;
 
-    /** Guarded by the lock of {@link HubLifecycle}. */
+    /**
+     * Whether the handover of the children has begun. Guarded by the lock of {@link
+     * HubLifecycle}.
+     */
     private boolean handedOver;
 
     private final boolean arbitrated;
 
-    /** The size last passed to the quorum guard. Accessed only by the hub's loop. */
+    /**
+     * The size last passed to the {@link QuorumGuard}. Accessed only by the hub's event
+     * loop.
+     */
     private int guardedSize = -1;
 
     private final RequestGate gate;
@@ -134,12 +142,12 @@ final class HubRun {
     private @Nullable LoadMeter loadMeter;
 
     /**
-     * Create a run that has not started.
-     * @param number the number of earlier runs of this hub
+     * Create an instance that has not started.
+     * @param number how often this hub has been started before
      * @param self this member, with a new boot ID
      * @param states how the state of children is stored
      * @param guard receives the required quorum size
-     * @param arbiter decides the voter set under the database strategy
+     * @param arbiter decides which members are voters under the database strategy
      * @param listener receives the hub's events
      * @param observer observes children starting and stopping
      * @param execution how the code of children is run
@@ -152,7 +160,8 @@ final class HubRun {
         this.arbiter = arbiter;
         this.listener = listener;
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
-        // Late responses to an earlier run must not match requests of this run.
+        // Use new request numbers, so that a response to a request from before the hub's
+        // restart cannot match a new request.
         long firstNumber = number << REQUEST_NUMBER_BITS;
         this.arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
         this.self = self;
@@ -174,7 +183,8 @@ final class HubRun {
                         this.entities::activate),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
-        // Members compare the times in epochs and tombstones, so they need one time base.
+        // Use the cluster's time, because members compare each other's timestamps in
+        // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states);
@@ -200,9 +210,9 @@ final class HubRun {
     }
 
     /**
-     * Pass the required quorum size to the guard. An arbiter evicts missing members
-     * sooner than the guard would notice, so in that case the guard requires only one
-     * member.
+     * Pass the required quorum size to the {@link QuorumGuard}. Under the database
+     * strategy the size is always 1, because the database evicts missing members sooner
+     * than the guard would notice them.
      */
     private void updateQuorumGuard(QuorumGuard guard) {
         int required = this.arbitrated ? 1 : this.coordinator.quorum().required();
@@ -240,7 +250,8 @@ final class HubRun {
     /**
      * Start listening to the cluster, and wait briefly for the other members and the
      * registry.
-     * @param before the ID of this member in the previous run, or {@code null}
+     * @param before the ID that this member had before the hub was restarted, or {@code
+     * null} on the first start
      * @param waits whether to cordon this member until the application is ready
      * @throws IllegalStateException if a hub with the same ID is already listening
      */
@@ -252,8 +263,8 @@ final class HubRun {
         this.gate.open();
         this.cluster.open(new ClusterListener(refreshes));
         if (before != null) {
-            // No other member reports that the previous run has ended, so its children
-            // would otherwise wait ten seconds for a takeover.
+            // Mark this member's previous ID as departed. No other member reports that,
+            // so its children would otherwise wait ten seconds for a takeover.
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
@@ -266,7 +277,8 @@ final class HubRun {
                     + "Until they do, lookups on this member may miss children.", this.hubId);
         }
         if (before != null) {
-            // A sole member learns of its children only by scanning the registry.
+            // Wait for the first scan of the registry map. After a restart, a sole member
+            // has no other way to find its children.
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
         LoadSampling sampling = this.ownership.distribution().loadSampling();
@@ -275,13 +287,19 @@ final class HubRun {
         }
     }
 
-    /** Return the relative number of children here: 0.5 if it equals the average. */
+    /**
+     * Return this member's number of children relative to the average per member, scaled
+     * so that the average is 0.5.
+     */
     private double shareOfChildren() {
         double share = (double) this.view.size() / this.coordinator.members().size();
         return (share == 0) ? 0 : this.threads.alive().size() / (2 * share);
     }
 
-    /** Lift the startup cordon, unless an operator or a drain has overridden it. */
+    /**
+     * Start accepting children if this member is cordoned only because the application is
+     * starting. Does nothing if an operator has changed the cordon or a drain has begun.
+     */
     void takeChildren() {
         if (this.awaitingApplication.compareAndSet(true, false)) {
             post(new CoordinatorInput.Cordon(false));
@@ -311,7 +329,7 @@ final class HubRun {
         this.gate.end(reason);
         this.listener.accept(new ProcessHubEvent.HubStopping(reason));
         post(new CoordinatorInput.Lost(reason));
-        // Do not wait for the loop, which may have a backlog.
+        // Interrupt the children directly, because the event loop may have a backlog.
         this.threads.interruptAll();
         failAll();
     }
@@ -362,7 +380,10 @@ final class HubRun {
         this.executor.shutdown();
     }
 
-    /** Report the departure to the arbiter, so that a successor need not wait for it. */
+    /**
+     * Remove this member from the arbiter database's list of members, so that its
+     * replacement does not have to wait for it to time out.
+     */
     private void releaseArbiter() throws InterruptedException {
         if (this.threads.alive().isEmpty()) {
             for (Effect effect : this.coordinator.finalEffects()) {
@@ -393,7 +414,8 @@ final class HubRun {
 
     private void drained() {
         if (!this.gate.isForwarding()) {
-            // The coordinator would never complete the open requests.
+            // Fail the pending requests, because the coordinator no longer processes
+            // them.
             this.requests.failAll(this.gate.closed());
         }
         if (this.gate.endedBecause().isEmpty()) {

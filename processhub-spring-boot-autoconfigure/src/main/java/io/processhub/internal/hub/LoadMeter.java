@@ -25,7 +25,8 @@ final class LoadMeter implements AutoCloseable {
     private static final Logger log = EscapingLogger.of(LoadMeter.class);
 
     /**
-     * The number of queued virtual threads per carrier thread that counts as full load.
+     * The number of queued virtual threads that counts as full load, per carrier thread
+     * of the JVM's scheduler.
      */
     private static final int FULL_QUEUE = 10;
 
@@ -56,7 +57,7 @@ final class LoadMeter implements AutoCloseable {
                     this.average.add(new LoadAverage.Sample(cpu(), queue(), this.children.getAsDouble(), memory()))));
         }
         catch (RuntimeException ex) {
-            // An exception would cancel all later executions.
+            // Do not rethrow: the executor would cancel all further measurements.
             log.debug("Failed to measure the load of this member; will retry", ex);
         }
     }

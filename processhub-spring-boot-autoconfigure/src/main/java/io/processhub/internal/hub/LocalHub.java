@@ -103,7 +103,8 @@ public final class LocalHub implements Hub {
      * Start listening to the cluster, and wait briefly for the other members and the
      * registry.
      * @throws IllegalStateException if a hub with the same ID is already listening, the
-     * cluster is permanently lost, or children of the previous run have not stopped
+     * cluster is permanently lost, or children from before the hub's last stop are still
+     * running
      */
     public void start() throws InterruptedException {
         start(false);
@@ -125,8 +126,9 @@ public final class LocalHub implements Hub {
     }
 
     /**
-     * Check that the previous run has fully ended, so that no child runs twice.
-     * @return the member ID of the previous run
+     * Check that the hub has fully stopped before it restarts, so that no child runs
+     * twice.
+     * @return the member ID that the hub had until it stopped
      */
     private MemberId requireEnded(HubRun before) {
         before.gate().endedBecause().ifPresent((reason) -> {
@@ -140,7 +142,9 @@ public final class LocalHub implements Hub {
         return before.localMember().id();
     }
 
-    /** Return the current or most recent run. */
+    /**
+     * Return the {@link HubRun} of the hub's most recent start, even if it has stopped.
+     */
     HubRun run() {
         return this.run;
     }
@@ -180,11 +184,15 @@ public final class LocalHub implements Hub {
         return leading;
     }
 
-    /** Starting a child during application startup also lifts the startup cordon. */
+    /**
+     * Start children. If the application is still starting, this member also begins to
+     * accept children now, rather than when the application is ready.
+     */
     @Override
     public CompletableFuture<StartResult> start(List<ChildSpec> specs, List<ChildError> errors, StartOptions options) {
         HubRun present = this.run;
-        // Check first, so that a rejected start does not lift the cordon.
+        // Check first, so that a rejected start does not make this member accept
+        // children.
         present.gate().requireChanges();
         present.takeChildren();
         return present.requests().start(specs, errors, options);
@@ -324,12 +332,18 @@ public final class LocalHub implements Hub {
         return this.run.threads().alive();
     }
 
-    /** Return the stack traces of children that monopolize a carrier thread. */
+    /**
+     * Return the stack traces of children that monopolize a carrier thread of the JVM's
+     * virtual thread scheduler.
+     */
     public Map<ChildKey, String> carrierBlockers() {
         return this.run.threads().carrierStarvation();
     }
 
-    /** Return the monitor of the calls and callbacks of the children here. */
+    /**
+     * Return the monitor that watches the method calls and callbacks of this member's
+     * children.
+     */
     public ExecutionMonitor monitor() {
         return this.run.threads().monitor();
     }

@@ -3,9 +3,9 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 
 /**
- * Tracks the longest round of the hub's loop in the last 30 to 60 seconds, including the
- * current round. This is how long an input that arrived at the start of that round had to
- * wait. Written by the loop and read by any thread. Times come from
+ * Tracks the longest iteration of the hub's event loop in the last 30 to 60 seconds,
+ * including the current iteration. An input that arrived at the start of that iteration
+ * had to wait this long. Written by the loop and read by any thread. Times come from
  * {@link System#nanoTime()}.
  */
 final class LoopLag {
@@ -43,7 +43,10 @@ final class LoopLag {
         return Duration.ofNanos(Math.max(current, Math.max(this.longest, this.longestBefore)));
     }
 
-    /** Start a new window if one is due, keeping only the immediately preceding one. */
+    /**
+     * Start a new 30-second window if one is due. Only the maximum of the window just
+     * before it is kept.
+     */
     private void turn(long now) {
         long age = now - this.windowBegun;
         if (age >= WINDOW) {

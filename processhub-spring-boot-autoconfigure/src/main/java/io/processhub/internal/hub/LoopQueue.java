@@ -12,9 +12,10 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
- * The input queue of a hub's loop. Voting messages have priority, because leases depend
- * on prompt responses, but delay other inputs by at most one round. Order is preserved
- * within each of the two groups. Supports many producers and one consumer.
+ * The input queue of a hub's event loop. Voting messages have priority, because leases
+ * depend on prompt responses. They delay other inputs by at most one batch. Order is
+ * preserved among voting messages and among the other inputs. Supports many producers and
+ * one consumer.
  */
 final class LoopQueue {
 

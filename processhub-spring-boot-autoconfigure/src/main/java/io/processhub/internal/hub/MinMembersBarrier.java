@@ -15,8 +15,8 @@ import org.springframework.core.metrics.StartupStep;
 
 /**
  * Delays the start of the hub until enough members are connected or a timeout expires.
- * This prevents members that start simultaneously, but discover each other only later,
- * from each starting the same children. Blocks the application's startup thread.
+ * Members that start simultaneously may need some time to discover each other, and would
+ * otherwise each start the same children. Blocks the application's startup thread.
  */
 public final class MinMembersBarrier implements SmartLifecycle, ApplicationStartupAware {
 
@@ -55,8 +55,8 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
     }
 
     /**
-     * Start before the hub but after the web server, which some service registries
-     * require.
+     * Start before the hub but after the web server, because some service registries list
+     * an application only once its web server is running.
      */
     @Override
     public int getPhase() {

@@ -41,7 +41,8 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
     }
 
     /**
-     * Log an action that is routine for applications only if an operator requested it.
+     * Log an action only if an operator requested it. Used for actions that applications
+     * perform routinely, such as starting a child.
      */
     static void logOperatorRequest(String hubId, String what) {
         if (OPERATOR.isBound()) {
@@ -71,7 +72,8 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
             .stream()
             .filter((other) -> other.id().equals(member))
             .findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("member: " + member + " (expected: a member of the hub)"));
+            .orElseThrow(() -> new IllegalArgumentException(
+                    "Member '" + member + "' is not in the hub. Specify the ID of a current member."));
         this.cluster.send(target.node(), new Operate(member, operation, target.withWeight(weight).weight()));
     }
 

@@ -21,8 +21,8 @@ final class PendingFutures<T> {
     private final Map<Long, CompletableFuture<T>> open = new ConcurrentHashMap<>();
 
     /**
-     * The upper bits are random, so that request numbers are unique across members and
-     * runs.
+     * The last request number. Its upper bits are random, so that numbers are unique
+     * across members and restarts of the hub.
      */
     private final AtomicLong number = new AtomicLong(ThreadLocalRandom.current().nextLong() & ~0xFFFFFFFL);
 

@@ -42,7 +42,10 @@ final class RequestGate {
         this.callable = true;
     }
 
-    /** Reject requests, but keep accepting calls to children on other members. */
+    /**
+     * Reject requests such as starts and stops, but keep accepting method calls to
+     * children on other members.
+     */
     void close() {
         this.open = false;
     }
@@ -52,18 +55,20 @@ final class RequestGate {
         this.forwarding = true;
     }
 
-    /** Return whether the coordinator still serves requests after it was drained. */
+    /**
+     * Return whether this member still serves starts, stops and updates after its drain.
+     */
     boolean isForwarding() {
         return this.forwarding && !this.coordinator.hasEnded();
     }
 
-    /** Reject both requests and calls. */
+    /** Reject everything, including method calls to children. */
     void shut() {
         this.open = false;
         this.callable = false;
     }
 
-    /** Shut permanently because the cluster was lost. */
+    /** Reject everything permanently, because the cluster was lost. */
     void end(String reason) {
         this.endedBecause = reason;
         shut();
@@ -91,9 +96,10 @@ final class RequestGate {
     }
 
     /**
-     * Throw unless children can be started, stopped and updated from here. A leaving
-     * member forwards these requests while its application closes. It always forwards
-     * those made by its own children, because it waits for them to stop anyway.
+     * Throw unless children can be started, stopped and updated from this member. A
+     * leaving member still forwards these requests to other members while its application
+     * closes. It always forwards requests from its own children, because it has to wait
+     * for those children to stop anyway.
      */
     void requireChanges() {
         if (!this.open && !(this.callable && (this.forwarding || ChildThread.isCurrent())
@@ -117,7 +123,8 @@ final class RequestGate {
 
     /** Throw if no child can be called from this member. */
     void requireCalls() {
-        // Once the last member has closed, there are no children left to call.
+        // A leaving member can still call children, but only while another member remains
+        // to run them.
         if (this.open || !this.callable || !hasRemainingMembers()) {
             requireRequests();
         }

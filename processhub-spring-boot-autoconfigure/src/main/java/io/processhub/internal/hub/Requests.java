@@ -36,7 +36,10 @@ final class Requests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Short, so that a call can outlast a lost activation request. */
+    /**
+     * The timeout for activating an entity. It is short, so that a lost request can be
+     * retried before the call to the entity times out.
+     */
     private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger log = EscapingLogger.of(Requests.class);
@@ -109,7 +112,10 @@ final class Requests {
                 : startNow(encoded, found, options);
     }
 
-    /** Start after a commit. Logs a rejection, since the caller may ignore the future. */
+    /**
+     * Start children after the transaction has committed. A rejection is also logged,
+     * because the caller may ignore the future.
+     */
     private CompletableFuture<StartResult> startLater(List<ChildSpec> specs, List<ChildError> errors,
             StartOptions options) {
         try {
@@ -148,7 +154,8 @@ final class Requests {
     }
 
     /**
-     * Start entities that are not active. The coordinator rejects them without a quorum.
+     * Start entities that are not active. The coordinator rejects the request if there is
+     * no quorum.
      */
     CompletableFuture<StartResult> activate(List<ChildSpec> entities) {
         var call = this.starts.begin();
@@ -257,8 +264,8 @@ final class Requests {
                 .stream()
                 .min(Comparator.comparing((Claim held) -> held.state() != Claim.State.FAILED)
                     .thenComparing(Claim::role)))
-            .orElseThrow(() -> new IllegalArgumentException(
-                    "id: " + key + " (expected: the ID of a child that is assigned to a member)"));
+            .orElseThrow(() -> new IllegalArgumentException("Child '" + key
+                    + "' cannot be restarted because it does not exist or is not assigned to a member yet."));
         OperatorCommandRouter.logRequest(this.hubId, "restart child " + key + " on " + claim.member());
         this.loop.accept(new CoordinatorInput.Restart(key, claim.member(), claim.epoch()));
     }

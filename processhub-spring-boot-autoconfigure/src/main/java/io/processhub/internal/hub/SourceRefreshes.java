@@ -25,14 +25,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refreshes the child sources and waits for the result. A request is sent to the member
- * that polls each source, which responds with the versions of the records that it changed
- * recently. The refresh completes when the local view has caught up with those versions.
+ * that polls each source. That member responds with the versions of the registry records
+ * that it changed recently. The refresh completes when this member's copy of the registry
+ * has caught up with those versions.
  */
 final class SourceRefreshes {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** A request may be lost, or reach a member that does not poll the source yet. */
+    /**
+     * How often a request is resent. It may have been lost, or have reached a member that
+     * does not poll the source yet.
+     */
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private final LocalHub hub;
@@ -91,8 +95,8 @@ final class SourceRefreshes {
         for (long attempt = 0; attempt < TIMEOUT.dividedBy(RESEND_INTERVAL); attempt++) {
             this.hub.run().gate().requireChanges();
             if (attempt == 1) {
-                // Members of earlier versions understand only this request, and send no
-                // response.
+                // Also broadcast a plain refresh request. Members with an older
+                // ProcessHub version understand only that one, and do not respond.
                 this.hub.refresh();
             }
             Map<String, Member> pollers = ChildSources.pollers(this.hub);
@@ -110,7 +114,7 @@ final class SourceRefreshes {
                 + "member that is still starting or runs an earlier version of ProcessHub. The hub keeps polling.");
     }
 
-    /** Handle a message on a thread of the cluster, without blocking. */
+    /** Handle a message without blocking. Called on a Hazelcast thread. */
     void receive(Message message) {
         if (message instanceof Message.SourcePolled polled) {
             CompletableFuture<Message.SourcePolled> response = this.responses.get(polled.request());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterFailure,
         boolean arbitrated, Map<String, Integer> stalled) {
 
-    /** The steps at which a child can stall. */
+    /** The IDs of the things that a stalled child can be waiting for. */
     public static final List<String> STALL_STEPS = Stream.of(StallStep.values()).map(StallStep::id).toList();
 
 }

@@ -15,21 +15,24 @@
  * waits for a store or a bean gets a virtual thread.</li>
  * <li>Listeners and hooks receive events in order on virtual threads.</li>
  * <li>Hazelcast's threads deliver messages and execute registry commands.</li>
- * <li>Call timeouts, load sampling and the watchdogs (for stuck children, carrier
- * threads, Hazelcast and application startup) use platform threads, so that they keep
- * working while children occupy all carrier threads.</li>
+ * <li>Call timeouts, load sampling and the watchdogs use platform threads, so that they
+ * keep working while children occupy all carrier threads of the virtual thread scheduler.
+ * The watchdogs monitor stuck children, those carrier threads, Hazelcast and application
+ * startup.</li>
  * </ul>
  * <p>
  * <b>Design notes</b>
  * <ul>
  * <li>Hazelcast's own shutdown hook is disabled. Children are handed over before anything
- * else closes, because executors reject tasks once the context is closing.</li>
- * <li>The hub starts before the application is ready, so that runners can use it, but the
- * member is cordoned until then. Starting a child lifts the cordon early, since a sole
- * member would otherwise have to reject the start.</li>
- * <li>A restarted hub is a new member with a new boot ID. It uses the same node, so
- * responses to the previous run may still arrive. Request numbers therefore start
- * 2<sup>40</sup> higher in each run.</li>
+ * else closes, because executors reject tasks once the application context is
+ * closing.</li>
+ * <li>The hub starts before the application is ready, so that {@code ApplicationRunner}
+ * beans can use it. The member is cordoned until the application is ready. Starting a
+ * child lifts the cordon immediately, since a sole member would otherwise have to reject
+ * the start.</li>
+ * <li>A restarted hub is a new member with a new boot ID. It uses the same Hazelcast
+ * node, so responses to requests from before the restart may still arrive. Request
+ * numbers therefore start 2<sup>40</sup> higher after each restart.</li>
  * </ul>
  */
 @NullMarked

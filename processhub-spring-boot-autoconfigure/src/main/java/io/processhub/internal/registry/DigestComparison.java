@@ -6,23 +6,26 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Compares successive digests of another member's view with those of the local view.
+ * Finds the differences between this member's copy of the registry and another member's.
+ * The records are divided by key into <em>buckets</em>, and a <em>digest</em> is the list
+ * of the buckets' hashes.
  * <p>
- * Updates in flight make two views differ briefly, and under load they do so in every
+ * Updates in flight make two copies differ briefly, and under load they do so in every
  * bucket. Sending all records at that point would only add to the load. A bucket
- * therefore counts as different only if neither side has changed between two digests, or
- * if it has differed several times in a row.
+ * therefore counts as different only if neither side has changed it between two digests,
+ * or if it has differed several times in a row.
  */
 final class DigestComparison {
 
     /**
-     * The number of consecutive mismatches after which a changing bucket counts as
-     * different.
+     * The number of consecutive hash mismatches after which a group of records is
+     * exchanged even though it keeps changing.
      */
     private static final int MAX_MISMATCHES = 4;
 
     /**
-     * The minimum time between comparisons, during which sent records may be in flight.
+     * The minimum time between comparisons, which lets the records sent after the
+     * previous comparison arrive.
      */
     private final Duration pause;
 

@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a full copy of the registry for a joining member from the oldest member that
- * has one. This is faster than digest comparison, which takes a second or more.
+ * has one. This is faster than waiting for {@link DigestComparison}, which takes a second
+ * or more.
  */
 public final class FirstSync {
 
-    /** How long to wait for the next batch of records, in retry delays. */
+    /**
+     * How long to wait for the next batch of records, as a multiple of the retry delay.
+     */
     private static final int TIMEOUT_FACTOR = 3;
 
     private final LocalMember member;
@@ -33,7 +36,7 @@ public final class FirstSync {
 
     private final Duration retryDelay;
 
-    /** The members that have reported a complete view. */
+    /** The members that have reported that their copy of the registry is complete. */
     private final Set<MemberId> informed = new HashSet<>();
 
     /** The members that have been queried. Each is tried once before any is retried. */
@@ -61,8 +64,9 @@ public final class FirstSync {
     }
 
     /**
-     * Repeat the initial synchronization after a cluster merge if the view is empty.
-     * Otherwise both sides have updates for each other, which digest comparison finds.
+     * Fetch the registry again after two clusters have merged, if this member's copy is
+     * empty. If it is not, both sides have records for each other, and the periodic
+     * comparison exchanges them.
      */
     public void merged() {
         if (this.view.size() == 0) {
@@ -81,8 +85,8 @@ public final class FirstSync {
 
     /**
      * Request the records if a request is due. A member that did not respond may be busy,
-     * or its response may have been lost. It is retried after the other members, as long
-     * as the latest node has joined only recently.
+     * or its response may have been lost. It is therefore tried again after the other
+     * members, but only for a limited time after a node last joined.
      */
     public void requestIfDue() {
         boolean meeting = !this.member.membership().knowsAllNodes() && isFresh(this.retryDelay);
@@ -98,7 +102,8 @@ public final class FirstSync {
                 && sources.stream().allMatch((member) -> this.tried.contains(member.id()))) {
             this.tried.clear();
         }
-        // A node that stays silent for long is assumed to run no member.
+        // If there is no member to query, finish once every node has responded or the
+        // wait has timed out. A node that does not respond is assumed not to run the hub.
         sources.stream()
             .filter((member) -> !this.tried.contains(member.id()))
             .findFirst()
@@ -130,8 +135,8 @@ public final class FirstSync {
     }
 
     /**
-     * Send the records of all buckets that differ, unless the strategy disables this. A
-     * member that is still synchronizing ignores the request.
+     * Send the records that the requesting member may lack, unless the strategy disables
+     * this. Ignore the request if this member's own copy is still incomplete.
      */
     public void receive(Message.SyncRequest request) {
         if (!this.complete) {

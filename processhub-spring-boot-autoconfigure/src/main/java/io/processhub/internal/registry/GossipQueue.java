@@ -14,8 +14,9 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 
 /**
- * The records that this member has recently learned and is still spreading by gossip.
- * Each round sends the version that is in the view at that time.
+ * The records that this member has recently received or written and is still spreading by
+ * gossip. Each gossip round sends the record's current version, not the one that was
+ * queued.
  */
 public final class GossipQueue {
 
@@ -71,7 +72,7 @@ public final class GossipQueue {
         return rows.isEmpty() ? List.of() : to(recipients(others), rows);
     }
 
-    /** Return the effects that send the records to the members. */
+    /** Return the actions that send the records to the members. */
     static List<Effect> to(List<Member> members, List<ChildRecord> rows) {
         List<Effect> sends = new ArrayList<>();
         for (List<ChildRecord> chunk : Outbox.chunks(rows)) {

@@ -18,8 +18,8 @@ import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands to the registry map. The commands of a round are batched, and at most
- * one command per child is in flight.
+ * Sends commands to the Hazelcast map that stores the registry. Commands are batched
+ * until {@link #flush()}, and at most one command per child is in flight.
  */
 public final class MapCalls {
 
@@ -59,15 +59,19 @@ public final class MapCalls {
     }
 
     /**
-     * Return whether this member took a claim itself. This consumes the entry, and is
-     * called once when the child starts.
+     * Return whether this member took a claim itself rather than receiving it in a
+     * transfer. The information is discarded afterwards, so call this only once, when the
+     * child starts.
      */
     public boolean hasTaken(ChildKey key, long epoch) {
         Long taken = this.taken.remove(key);
         return taken != null && taken == epoch;
     }
 
-    /** Discard the entry for a child that this member does not hold. */
+    /**
+     * Discard the information for {@link #hasTaken}, because this member no longer has a
+     * claim on the child.
+     */
     public void clearTaken(ChildKey key) {
         this.taken.remove(key);
     }
@@ -77,14 +81,15 @@ public final class MapCalls {
     }
 
     /**
-     * Add a command to this round's batch. The child must not be {@link #isBusy busy}.
+     * Add a command to the next batch. The child must not have another command pending
+     * (see {@link #isBusy}).
      */
     public void add(RegistryCommand command) {
         this.busy.add(command.key());
         this.next.put(command.key(), command);
     }
 
-    /** Send this round's batch. */
+    /** Send the commands added since the last call. */
     public void flush() {
         for (List<RegistryCommand> chunk : Outbox.chunks(List.copyOf(this.next.values()))) {
             this.open.put(++this.count, List.copyOf(chunk));
@@ -95,8 +100,8 @@ public final class MapCalls {
     }
 
     /**
-     * Finish a call, whether it succeeded or failed, and return its commands. Their
-     * children can then accept new commands.
+     * Finish a batch, whether it succeeded or failed, and return its commands. New
+     * commands can then be added for the same children.
      */
     public List<RegistryCommand> ended(long call) {
         List<RegistryCommand> commands = this.open.remove(call);
@@ -111,8 +116,8 @@ public final class MapCalls {
     }
 
     /**
-     * Apply the map's response to the view. If the map has lost a record that the view
-     * still has, the record is restored.
+     * Apply the map's response to this member's copy of the registry. If the map has lost
+     * a record that the copy still has, write the record back.
      */
     public void applyResponse(RegistryCommand command, @Nullable ChildRecord row) {
         ChildRecord known = this.view.get(command.key());
@@ -136,12 +141,13 @@ public final class MapCalls {
         }
     }
 
-    /** Restore a record from the view to the map. */
+    /** Write a record from this member's copy of the registry back to the map. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void restore(ChildRecord row) {
         if (!isBusy(row.key()) && !this.quorum.status().isMissing()) {
             long unseen = Math.max(row.epoch() + RegistryCommand.UNSEEN, this.member.freshEpoch());
-            // The voters remember their grants, so under a quorum no epoch goes unseen.
+            // Skip the epochs that may have been used since this copy was made. Under a
+            // quorum strategy that is unnecessary, because the voters remember them.
             add(new RegistryCommand.Restore(row, this.quorum.voting().isRequired() ? row.epoch() : unseen));
             this.restored++;
         }

@@ -94,9 +94,9 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Register a member. Notifications are deferred to {@link #publishChanges} because
-     * many members may join at once, but a join is always published before the same
-     * member's departure.
+     * Register the sender as a member. Events are deferred to {@link #publishChanges},
+     * because many members may join at once. A member's join is still always published
+     * before its departure.
      */
     public void receive(Message.Hello hello) {
         if (!this.member.membership().introduce(hello.member(), this.member.now())) {
@@ -114,7 +114,9 @@ public final class MembershipHandshake {
         Member.Application own = this.member.membership().self().application();
         Member.Application theirs = hello.member().application();
         if (theirs.isSameAs(own) && theirs.since() < own.since()) {
-            // The other members receive this change when this member accepts children.
+            // Adopt the earliest start time known for this application version. No
+            // broadcast is needed: the other members receive the change when this member
+            // starts to accept children.
             this.member.membership().change((self) -> self.withApplication(own.since(theirs.since())));
         }
     }
@@ -124,8 +126,9 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Remove a member that has left. The goodbye is forwarded to the oldest member, which
-     * manages the voter set and may have missed it, because the sender cannot resend it.
+     * Remove a member that has left, and forward its goodbye to the oldest member. The
+     * oldest member manages the list of voters and may have missed the message, which the
+     * sender can no longer resend.
      */
     public void receive(Message.Goodbye goodbye) {
         publishChanges();
@@ -141,8 +144,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Cordon or uncordon this member. A member that begins to accept children is assigned
-     * its place among the other members (see {@link Succession}).
+     * Cordon or uncordon this member. When it begins to accept children, also determine
+     * which member it replaces in a rolling upgrade (see {@link Succession}).
      */
     @SuppressWarnings("deprecation")
     public void cordon(boolean on) {
@@ -152,7 +155,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Update this member's place, because a member that it should succeed may be leaving.
+     * Determine again which member this one replaces in a rolling upgrade (see {@link
+     * Succession}). The result can change when another member starts to leave.
      */
     private void updatePlace() {
         Member self = this.member.membership().self();

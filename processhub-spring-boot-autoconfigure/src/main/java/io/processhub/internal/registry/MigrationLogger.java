@@ -13,16 +13,16 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.LocalMember;
 
 /**
- * Logs which children have moved to this member, from where and why, and which stopped
- * children are running here again. Children that arrive together share one line. The
- * receiving member writes the log, because the previous holder may be down.
+ * Logs which children have moved to this member, from where and why. Also logs stopped
+ * children that are running here again. Children that arrive together share one log line.
+ * The receiving member writes it, because the previous member may be down.
  */
 final class MigrationLogger {
 
-    /** The time without further arrivals after which the line is logged. */
+    /** The log line is written once no further child has arrived for this time. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
-    /** The maximum delay of the line while children keep arriving. */
+    /** The maximum delay of the log line while children keep arriving. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(10);
 
     private static final int MAX_NAMED = 20;

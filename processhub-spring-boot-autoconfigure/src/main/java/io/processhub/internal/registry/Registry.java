@@ -59,8 +59,9 @@ public final class Registry {
     }
 
     /**
-     * Apply a record to the view if it is newer, and queue its child for reconciliation.
-     * @return whether the record was newer
+     * Store a record in this member's copy of the registry if it is newer than the stored
+     * one, and queue its child for reconciliation.
+     * @return whether the record was stored
      */
     public boolean apply(ChildRecord row) {
         return this.updates.apply(row);

@@ -62,8 +62,8 @@ public final class RegistryBroadcaster {
     }
 
     /**
-     * Send each record directly to its holders. They must act on it, and a move must not
-     * wait for gossip rounds.
+     * Send each record directly to the members that have a claim in it. They must act on
+     * it, and waiting for gossip would delay moves.
      */
     private static List<Effect> toHolders(List<Member> others, List<Member> recipients, List<ChildRecord> rows) {
         Set<MemberId> notified = recipients.stream().map(Member::id).collect(Collectors.toSet());

@@ -26,8 +26,9 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
         MigrationLogger migrationLogger, Map<ChildKey, ChildRecord> lastActive) {
 
     /**
-     * Apply a record to the view if it is newer, and queue its child for reconciliation.
-     * @return whether the record was newer
+     * Store a record in this member's copy of the registry if it is newer than the stored
+     * one, and queue its child for reconciliation.
+     * @return whether the record was stored
      */
     boolean apply(ChildRecord row) {
         ChildRecord old = this.view.get(row.key());
@@ -69,9 +70,9 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
     }
 
     /**
-     * Return the record that shows where a child has moved from. The active claim may be
-     * freed before the next one is taken, and the intermediate record does not name the
-     * previous holder.
+     * Return the version of the record that shows where a child has moved from. This is
+     * not always the preceding version: if the claim was freed before the next member
+     * took it, that version names no member.
      */
     private ChildRecord origin(ChildRecord old, ChildRecord row) {
         if (row.active().isEmpty() && !row.isRemoved()) {
@@ -85,8 +86,9 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
     }
 
     /**
-     * Publish the moves between two records. Takeovers are derived from the records,
-     * because the map's response may be lost with the member that should have sent it.
+     * Publish the moves between two versions of a record. Takeovers are also detected
+     * this way rather than from the map's response, which is lost if the responding
+     * member dies.
      */
     private void publishMoves(ChildRecord old, ChildRecord row) {
         boolean wanted = this.wanted.test(ProcessHubEvent.ChildMoved.class);

@@ -46,8 +46,8 @@ public final class RegistryView implements Hub.Registry {
     private volatile int live;
 
     /**
-     * Return a child's record, which may be a tombstone, or {@code null} if there is
-     * none.
+     * Return a child's record, even if the child has been stopped, or {@code null} if
+     * there is none.
      */
     public @Nullable ChildRecord get(ChildKey key) {
         return this.rows.get(key);
@@ -75,14 +75,14 @@ public final class RegistryView implements Hub.Registry {
         return this.rows.size() - this.live;
     }
 
-    /** Evict a tombstone. */
+    /** Remove the record of a stopped child. */
     void evict(ChildKey key) {
         this.rows.remove(key);
     }
 
     /**
-     * Return a hash of the records in each bucket. Tombstones without claims are
-     * excluded.
+     * Return one hash for each {@linkplain #bucket group of records}, so that members can
+     * compare their copies. Children that have completely stopped are excluded.
      */
     public List<Long> digest() {
         return Arrays.stream(this.digest).boxed().toList();
@@ -140,8 +140,9 @@ public final class RegistryView implements Hub.Registry {
     }
 
     /**
-     * Return the index of a key's bucket, which is less than {@value #BUCKETS}. The
-     * registry map stores the records of adjacent buckets together.
+     * Return the <em>bucket</em> of a key: the index of one of the {@value #BUCKETS}
+     * groups into which records are hashed. The registry map stores the records of
+     * adjacent buckets together.
      */
     public static int bucket(ChildKey key) {
         return (key.value().hashCode() * 0x9E3779B9) >>> 24;
@@ -149,8 +150,9 @@ public final class RegistryView implements Hub.Registry {
 
     /**
      * Return a hash of the fields that distinguish the versions of a record. The key is
-     * not hashed with {@link String#hashCode()}, because keys such as "Aa" and "BB"
-     * collide, and records that were written together differ in nothing else.
+     * not hashed with {@link String#hashCode()}, under which keys such as "Aa" and "BB"
+     * collide. Records that were written together may differ only in their keys, and
+     * would get the same hash.
      */
     private static long fingerprint(@Nullable ChildRecord row) {
         if (row == null || row.isSettled()) {

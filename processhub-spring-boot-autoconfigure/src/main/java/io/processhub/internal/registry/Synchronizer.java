@@ -23,9 +23,10 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 
 /**
- * Keeps this member's view consistent with the registry map and with the views of other
- * members. Broadcasts are fast but may be lost, so this class finds missed updates by
- * comparing digests and by scanning the part of the map on the local node.
+ * Keeps this member's copy of the registry consistent with the registry map and with the
+ * copies of other members. Broadcasts are fast but may be lost, so this class looks for
+ * missed updates. It compares hashes with other members, and scans the part of the map
+ * that the local node stores.
  */
 public final class Synchronizer {
 
@@ -69,7 +70,8 @@ public final class Synchronizer {
 
     /**
      * Start the periodic comparison.
-     * @param lookAtChildren called each time, because updates may have been missed
+     * @param lookAtChildren called after each comparison to check the children, in case
+     * an update was missed
      */
     public void begin(Runnable lookAtChildren) {
         this.member.later(this.strategy.syncInterval(), () -> periodically(lookAtChildren));
@@ -84,8 +86,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Compare with the other members as soon as all of them are known, and again when the
-     * cluster has had time to repair the map.
+     * Compare registry copies with the other members as soon as all of them are known.
+     * Compare again after the retry delay, when Hazelcast has had time to repair the map.
      */
     public void membersChanged() {
         this.retention.reevaluate();
@@ -110,8 +112,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Return the nodes whose part of the map this member also scans. The oldest member
-     * covers the nodes that do not run the hub.
+     * Return the other nodes whose part of the map this member scans. Nodes that do not
+     * run the hub also store records, so the oldest member scans their parts.
      */
     private Set<String> nodesWithoutMember() {
         boolean oldest = this.member.isOldest();
@@ -123,8 +125,9 @@ public final class Synchronizer {
     }
 
     /**
-     * Return the nodes to compare with: those of the oldest member and of the next member
-     * after this one. Every update then reaches every member within a few rounds.
+     * Return the nodes to compare with: that of the oldest member, and that of the member
+     * after this one in the member list. This is enough for every update to reach every
+     * member within a few comparisons.
      */
     private Set<String> partners() {
         List<Member> members = this.member.membership().members();
@@ -156,8 +159,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Apply records from other members and return those that were new. An expired
-     * tombstone is ignored unless the view has a record of its child.
+     * Apply records from other members and return those that were new. The expired record
+     * of a stopped child is ignored, unless this member still has a record of that child.
      */
     public List<ChildRecord> apply(List<ChildRecord> rows) {
         Instant expired = this.retention.expiredBefore();
@@ -168,8 +171,9 @@ public final class Synchronizer {
     }
 
     /**
-     * Process a scan of the local part of the map: apply and broadcast newer records,
-     * restore outdated ones, and purge expired tombstones.
+     * Process a scan of the local part of the map. Where the map has a newer record than
+     * this member, apply and broadcast it. Where the map is outdated, write this member's
+     * record back. Also delete the expired records of stopped children.
      */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void scanned(CoordinatorInput.Scanned scan) {
@@ -197,8 +201,8 @@ public final class Synchronizer {
     }
 
     /**
-     * Return whether the view includes the local part of the map. May be called from any
-     * thread.
+     * Return whether the local part of the map has been scanned at least once. May be
+     * called from any thread.
      */
     public boolean hasScanned() {
         return this.scanned;

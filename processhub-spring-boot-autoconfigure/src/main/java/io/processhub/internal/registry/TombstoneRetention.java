@@ -10,17 +10,22 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 
 /**
- * Determines when tombstones expire. They are retained longer while a member is missing,
- * because a partitioned or paused member still considers the stopped children to be
- * running and would revive them.
+ * Determines when <em>tombstones</em>, the records of stopped children, expire. They are
+ * retained longer while a member is missing. A partitioned or paused member still
+ * considers those children to be running, and would revive them if their tombstones were
+ * gone.
  */
 public final class TombstoneRetention {
 
-    /** The factor of the extended retention, which turns ten minutes into a day. */
+    /**
+     * The factor by which the retention grows while a member is missing. It turns ten
+     * minutes into a day.
+     */
     private static final int EXTENSION_FACTOR = 144;
 
     /**
-     * The number of tombstones (about 60 MB) above which the retention is not extended.
+     * The number of stopped children's records (about 60 MB) above which the retention is
+     * not extended.
      */
     private static final int MAX_TOMBSTONES = 100_000;
 
@@ -31,7 +36,8 @@ public final class TombstoneRetention {
     private final Duration usual;
 
     /**
-     * The members that report a missing member, which this member may never have seen.
+     * The members that report having lost contact with another member. This member may
+     * never have seen the lost one itself.
      */
     private final Set<MemberId> missing = new HashSet<>();
 
@@ -66,13 +72,16 @@ public final class TombstoneRetention {
     /** Re-evaluate the retention. Called periodically and on membership changes. */
     void reevaluate() {
         this.missing.removeIf((id) -> !this.member.membership().isPresent(id));
-        // A member that has just returned may not have received all updates yet.
+        // Also extend the retention shortly after a join: a member that has just returned
+        // may not have received all updates yet.
         boolean missed = this.member.now().isBefore(this.member.membership().lastArrival().plus(this.usual))
                 || missesMember() || !this.missing.isEmpty();
         this.longer = missed && this.view.tombstones() <= MAX_TOMBSTONES;
     }
 
-    /** Return the stop time before which tombstones may be purged. */
+    /**
+     * Return the cutoff time: the records of children stopped before it may be deleted.
+     */
     Instant expiredBefore() {
         return this.member.now().minus(this.longer ? this.usual.multipliedBy(EXTENSION_FACTOR) : this.usual);
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the application's spec updates on this member. Each update is a single command
- * to the registry map. The child's holder detects the change in the record.
+ * to the registry map. The member that runs the child then detects the change in the
+ * record.
  */
 public final class UpdateRequests {
 

@@ -76,7 +76,8 @@ class ManualRestartClusterTest {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join();
             assertThatIllegalArgumentException().isThrownBy(() -> member.template.restart("c"))
-                .withMessage("id: c (expected: the ID of a child that is assigned to a member)");
+                .withMessage(
+                        "Child 'c' cannot be restarted because it does not exist or is not assigned to a member yet.");
         }
     }
 
