@@ -39,8 +39,9 @@ public interface MigrationStrategy {
     }
 
     /**
-     * Return whether a child pauses and hands over its state during a hot swap.
-     * Otherwise, the old instance keeps running until the new one runs.
+     * Return whether a child pauses and hands over its state when it moves. Otherwise, it
+     * resumes from its latest checkpoint, and in a hot swap the old instance keeps
+     * running until the new one runs.
      * @return {@code true} to hand over the state; {@code false} by default
      */
     default boolean handsOver() {

@@ -1,5 +1,7 @@
 package io.processhub.migration;
 
+import java.time.Duration;
+
 import io.processhub.MigrationStrategy;
 import io.processhub.internal.migration.MoveBatches;
 
@@ -15,6 +17,10 @@ public final class ColdSwap implements MigrationStrategy {
 
     private final int maxConcurrentMoves;
 
+    private final boolean handsOver;
+
+    private final Duration maxDeferTime;
+
     /** Create a strategy with the default limit. */
     public ColdSwap() {
         this(DEFAULT_MAX_CONCURRENT_MOVES);
@@ -27,11 +33,39 @@ public final class ColdSwap implements MigrationStrategy {
      * @throws IllegalArgumentException if the limit is less than 1
      */
     public ColdSwap(int maxConcurrentMoves) {
+        this(maxConcurrentMoves, false, Duration.ofMinutes(10));
+    }
+
+    /**
+     * Create a strategy that may hand over the state of a child when it stops it.
+     * @param maxConcurrentMoves the number of children that one member moves at a time, 1
+     * or more; raised to at least 256 while the member is leaving
+     * @param handsOver whether the state is handed over
+     * @param maxDeferTime with handover, how long a child may defer its move
+     * @throws IllegalArgumentException if the limit is less than 1, or {@code
+     * maxDeferTime} is negative
+     */
+    public ColdSwap(int maxConcurrentMoves, boolean handsOver, Duration maxDeferTime) {
+        if (maxDeferTime.isNegative()) {
+            throw new IllegalArgumentException("max-defer-time: " + maxDeferTime + " (expected: 0 or more)");
+        }
         if (maxConcurrentMoves < 1) {
             throw new IllegalArgumentException(
                     "max-concurrent-moves: " + maxConcurrentMoves + " (expected: 1 or more)");
         }
         this.maxConcurrentMoves = maxConcurrentMoves;
+        this.handsOver = handsOver;
+        this.maxDeferTime = maxDeferTime;
+    }
+
+    @Override
+    public boolean handsOver() {
+        return this.handsOver;
+    }
+
+    @Override
+    public Duration maxDeferTime() {
+        return this.maxDeferTime;
     }
 
     @Override

@@ -27,10 +27,10 @@ import io.processhub.internal.registry.RegistryView;
  * specifies.
  * <p>
  * In a <em>cold</em> move, the child stops and its claim is then transferred. In a
- * <em>hot</em> move, the target member creates the bean first. With handover, the child
- * then stops, its state is saved, and its claim is transferred. Without handover, the
- * claim is transferred while the child runs. The old instance then stops when the new one
- * is up, or after the strategy's retention time.
+ * <em>hot</em> move, the target member creates the bean first. With handover, in either
+ * kind of move, the child stops, its state is saved, and its claim is transferred. In a
+ * hot move without handover, the claim is transferred while the child runs. The old
+ * instance then stops when the new one is up, or after the strategy's retention time.
  * <p>
  * If a member dies at any step, the member that has the claim continues.
  */
@@ -193,18 +193,17 @@ final class Migration {
         MemberId target = move.target();
         Member member = (target == null || this.member.isDraining() && this.moves.isUnresponsive(target)) ? null
                 : this.member.membership().findUp(target);
-        boolean hands = this.roles.handsOver(child.role());
-        if (!this.roles.movesHot(child.role()) || member == null && !hands) {
-            leave(child, move);
+        if (member != null && this.roles.movesHot(child.role())) {
+            this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
+            this.member.later(this.strategies.migrationTimeout(), () -> onPrepareTimeout(key, move));
         }
-        else if (member == null) {
-            // Hand over the state without creating the bean in advance: the target
-            // already has a replica, is not known yet, or is unresponsive.
+        else if (this.roles.handsOver(child.role())) {
+            // Hand over the state without creating the bean in advance: the move is cold,
+            // or the target already has a replica, is not known yet, or is unresponsive.
             freeze(child, move);
         }
         else {
-            this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
-            this.member.later(this.strategies.migrationTimeout(), () -> onPrepareTimeout(key, move));
+            leave(child, move);
         }
     }
 

@@ -313,7 +313,10 @@ final class Chaos {
     private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             Consumer<RandomRun> course) {
         Simulation simulation = new Simulation(seed, bug, tolerance);
-        simulation.setup().useMigration(MOVES.get((int) (seed % MOVES.size())));
+        // Every fourth cold swap hands over state.
+        simulation.setup()
+            .useMigration((seed % 12 == 9) ? new ColdSwap(5, true, Duration.ofSeconds(30))
+                    : MOVES.get((int) (seed % MOVES.size())));
         try {
             course.accept(new RandomRun(simulation));
             return simulation.client().completedCalls();

@@ -33,8 +33,11 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      *
      * @param maxConcurrentMoves Maximum number of children that move off one member at
      * the same time. Raised to at least 256 while the member is leaving.
+     * @param handover Whether a moving child hands its state over to the new instance.
+     * The hot-swap options handover-data-wait, on-handover-failure and max-defer-time
+     * then apply too.
      */
-    public record ColdSwapOptions(@DefaultValue("24") int maxConcurrentMoves) {
+    public record ColdSwapOptions(@DefaultValue("24") int maxConcurrentMoves, @DefaultValue("false") boolean handover) {
     }
 
     /**
@@ -81,7 +84,9 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
 
     public @Nullable MigrationStrategy builtIn() {
         return switch (this.strategy) {
-            case COLD_SWAP -> new ColdSwap(this.coldSwap.maxConcurrentMoves);
+            case COLD_SWAP ->
+                this.coldSwap.handover ? new ColdSwap(this.coldSwap.maxConcurrentMoves, true, this.hotSwap.maxDeferTime)
+                        : new ColdSwap(this.coldSwap.maxConcurrentMoves);
             case HOT_SWAP -> this.hotSwap.toStrategy();
             default -> null;
         };
