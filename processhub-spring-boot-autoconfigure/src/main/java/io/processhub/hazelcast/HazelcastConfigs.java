@@ -1,6 +1,7 @@
 package io.processhub.hazelcast;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 import com.hazelcast.config.AdvancedNetworkConfig;
@@ -133,9 +134,11 @@ public final class HazelcastConfigs {
                         .setFunctionImplementation(quorum));
             config.addMapConfig(registry.setSplitBrainProtectionName(name));
         }
-        MapConfig states = mapOf(config, statesName(hubId));
-        if (states.getSplitBrainProtectionName() == null) {
-            config.addMapConfig(states.setSplitBrainProtectionName(registry.getSplitBrainProtectionName()));
+        for (String id : List.of(hubId, HazelcastStateStore.nonDurableId(hubId))) {
+            MapConfig states = mapOf(config, statesName(id));
+            if (states.getSplitBrainProtectionName() == null) {
+                config.addMapConfig(states.setSplitBrainProtectionName(registry.getSplitBrainProtectionName()));
+            }
         }
         return config;
     }

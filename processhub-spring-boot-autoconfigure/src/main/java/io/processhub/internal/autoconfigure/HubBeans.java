@@ -259,7 +259,9 @@ public final class HubBeans {
         if (isDurable()) {
             EntityStore entities = entityTypes.stream().anyMatch(types::isDurable)
                     ? get(DurableDatabase.class).entityStore(this.properties.durability()) : null;
-            store = new DurableStateStore(store, get(DurableStates.class), entities, types::isDurable);
+            StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
+                    HazelcastStateStore.nonDurableId(this.properties.hubId()));
+            store = new DurableStateStore(store, nonDurable, get(DurableStates.class), entities, types::isDurable);
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 this.application.clock().getIfUnique(Clock::systemUTC));

@@ -47,13 +47,13 @@ final class CheckpointCleaner {
      * @param rows the record after each command, in the order of the commands
      */
     void cleanUp(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
-        Map<ChildKey, Long> stopped = new TreeMap<>();
+        Map<ChildKey, ChildRecord> stopped = new TreeMap<>();
         for (int i = 0; i < rows.size(); i++) {
             ChildRecord after = rows.get(i);
             ChildRecord row = (after != null) ? after : purged(commands.get(i));
             if (row != null && row.isSettled() && !EntityKeys.isEntity(row.key())
                     && this.types.hasState(row.spec().type())) {
-                stopped.put(row.key(), row.epoch());
+                stopped.put(row.key(), row);
             }
         }
         if (!stopped.isEmpty()) {
@@ -66,9 +66,9 @@ final class CheckpointCleaner {
                 : null;
     }
 
-    private void delete(ChildKey key, long epoch) {
+    private void delete(ChildKey key, ChildRecord row) {
         this.permits.acquireUninterruptibly();
-        this.store.delete(key, epoch).whenComplete((forgotten, failure) -> {
+        this.store.forType(row.spec().type()).delete(key, row.epoch()).whenComplete((forgotten, failure) -> {
             this.permits.release();
             if (failure != null) {
                 log.debug("Failed to delete the checkpoint of stopped child {}", key, failure);

@@ -26,6 +26,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.type.ChildTypes;
@@ -179,7 +180,7 @@ final class Requests {
 
     private void encode(ChildSpec spec, List<ChildSpec> encoded, List<ChildError> errors) {
         try {
-            encoded.add(spec.args(this.types.encode(spec)));
+            encoded.add(DurableRecords.marked(spec.args(this.types.encode(spec)), this.types.isDurable(spec.type())));
         }
         catch (ChildTypes.UnknownTypeException ex) {
             errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));

@@ -1,6 +1,8 @@
 package io.processhub.internal.protocol;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -20,7 +22,44 @@ public final class DurableRecords {
      */
     private static final long RECOVERED = -1;
 
+    /**
+     * The metadata entry of a child whose type is not durable. It is part of the spec
+     * because the node that stores the record may not have the child's class.
+     */
+    private static final String DURABLE = "processhub.durable";
+
     private DurableRecords() {
+    }
+
+    /** Return a spec whose metadata reflects whether its type is durable. */
+    public static ChildSpec marked(ChildSpec spec, boolean durable) {
+        if (!durable) {
+            return spec.metadata(DURABLE, "false");
+        }
+        if (!spec.metadata().containsKey(DURABLE)) {
+            return spec;
+        }
+        Map<String, String> metadata = new TreeMap<>(spec.metadata());
+        metadata.remove(DURABLE);
+        return new ChildSpec(spec.key(), spec.type(), spec.args(), spec.tags(), metadata, spec.restart(),
+                spec.shutdown(), spec.placement());
+    }
+
+    /** Return the part of a spec's metadata that its tombstone must retain. */
+    static Map<String, String> marker(ChildSpec spec) {
+        return isMarked(spec) ? Map.of(DURABLE, "false") : Map.of();
+    }
+
+    private static boolean isMarked(ChildSpec spec) {
+        return "false".equals(spec.metadata().get(DURABLE));
+    }
+
+    /**
+     * Return whether a record belongs in the durable store. That of an entity does not,
+     * because it exists only while the entity is active.
+     */
+    public static boolean isDurable(ChildRecord row) {
+        return !EntityKeys.isEntity(row.key()) && !isMarked(row.spec());
     }
 
     /**

@@ -2,7 +2,6 @@ package io.processhub.internal.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildKey;
@@ -368,7 +367,7 @@ public sealed interface RegistryCommand {
         if (removedAt != 0 && claims.isEmpty()) {
             // Records of stopped children can be numerous and long-lived, so retain only
             // what is needed to keep the child stopped.
-            spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), Map.of(), null,
+            spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), DurableRecords.marker(spec), null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }
         return new ChildRecord(spec, epoch, row.version() + 1, claims, row.startId(), removedAt, row.revision());

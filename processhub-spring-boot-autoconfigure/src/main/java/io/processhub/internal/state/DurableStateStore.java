@@ -45,6 +45,8 @@ public final class DurableStateStore implements StateStore {
 
     private final StateStore memory;
 
+    private final StateStore nonDurable;
+
     private final @Nullable EntityStore entities;
 
     private final Predicate<String> durable;
@@ -58,13 +60,15 @@ public final class DurableStateStore implements StateStore {
     /**
      * Create a store.
      * @param memory the store that is backed by the Hazelcast map
+     * @param nonDurable the store for types that are not durable; it is never persisted
      * @param entities the store for entities, or {@code null} if the hub has no durable
      * entity types
      * @param durable tests whether a child type is durable
      */
-    public DurableStateStore(StateStore memory, DurableStates states, @Nullable EntityStore entities,
-            Predicate<String> durable) {
+    public DurableStateStore(StateStore memory, StateStore nonDurable, DurableStates states,
+            @Nullable EntityStore entities, Predicate<String> durable) {
         this.memory = memory;
+        this.nonDurable = nonDurable;
         this.entities = entities;
         this.durable = durable;
         this.entityQueue = new StateQueue(MAX_WAIT,
@@ -75,7 +79,7 @@ public final class DurableStateStore implements StateStore {
 
     @Override
     public StateStore forType(String type) {
-        return this.durable.test(type) ? this : this.memory;
+        return this.durable.test(type) ? this : this.nonDurable;
     }
 
     @Override

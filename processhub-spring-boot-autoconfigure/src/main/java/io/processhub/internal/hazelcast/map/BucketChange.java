@@ -8,7 +8,6 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.DurableRecords;
-import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,18 +37,13 @@ final class BucketChange {
 
     /** Record a change. {@code null} means that the record does not exist. */
     void add(@Nullable ChildRecord before, @Nullable ChildRecord after) {
-        ChildRecord either = (after != null) ? after : before;
-        if (either != null && EntityKeys.isEntity(either.key())) {
-            // Do not persist the record of an entity, because it exists only while the
-            // entity is active.
-            return;
-        }
-        if (after == null) {
-            if (before != null) {
-                this.deleted.add(before);
+        ChildRecord stored = (before != null && DurableRecords.isDurable(before)) ? before : null;
+        if (after == null || !DurableRecords.isDurable(after)) {
+            if (stored != null) {
+                this.deleted.add(stored);
             }
         }
-        else if (DurableRecords.mustPersist(before, after)) {
+        else if (DurableRecords.mustPersist(stored, after)) {
             this.written.add(after);
         }
     }

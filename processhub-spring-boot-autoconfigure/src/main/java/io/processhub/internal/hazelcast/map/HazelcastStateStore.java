@@ -72,6 +72,14 @@ public final class HazelcastStateStore implements StateStore {
         return "processhub." + hubId + ".states";
     }
 
+    /**
+     * Return the ID under which a durable hub stores the states of types that are not
+     * durable. That map has no map store.
+     */
+    public static String nonDurableId(String hubId) {
+        return hubId + ".non-durable";
+    }
+
     @Override
     public CompletionStage<StoredState> open(StateClaim claim) {
         return submit(new StateCommand.Open(claim), false, Objects::requireNonNull);
