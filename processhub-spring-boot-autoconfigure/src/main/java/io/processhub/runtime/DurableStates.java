@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Storage that preserves the states of children when all members are down. All members
  * share it, and an older state must never replace a newer one. All methods block the
- * calling thread.
+ * calling thread. {@code io.processhub.test.DurableStatesContract} tests an
+ * implementation.
  */
 public interface DurableStates {
 
@@ -22,7 +23,8 @@ public interface DurableStates {
     @Nullable StoredState load(ChildKey key);
 
     /**
-     * Save states, skipping each one for which a newer state is stored.
+     * Save states, skipping each one for which a newer state is stored (see
+     * {@link StoredState#over}). When this method returns, they must survive a crash.
      * @param states the states to save, each with non-null bytes
      * @throws RuntimeException if the write fails, in which case some states may have
      * been saved

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Storage for the durable entities of one hub, shared by all its members. The hub
  * performs the fencing; a store only has to update each entry atomically. Methods are
  * called concurrently, on virtual threads, and should fail rather than block for more
- * than a few seconds.
+ * than a few seconds. {@code io.processhub.test.EntityStoreContract} tests an
+ * implementation.
  */
 public interface EntityStore {
 

@@ -2,7 +2,7 @@
  * Support for testing applications. {@link ChildTestKit} runs a single child without
  * Spring or a cluster, and {@link ClusterTestKit} runs the application on several
  * members. By default, the hub of a Spring test context is isolated and joins no other
- * member.
+ * member. The contract classes test an application's own durable stores.
  */
 @NullMarked
 package io.processhub.test;

@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
+import java.util.List;
 
 import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
@@ -11,8 +12,10 @@ import io.processhub.runtime.RegistryStore;
  * The stores that persist a hub's children and their checkpoints.
  *
  * @param checkpointDelay the write-behind delay for checkpoints
+ * @param applicationBeans the names of the beans, if the application supplies the stores
  */
-record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay) {
+record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay,
+        List<String> applicationBeans) {
 
     void addTo(Config config, String hubId) {
         HazelcastConfigs.store(config, hubId, this.registry);

@@ -1,9 +1,11 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,6 +17,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Hook;
+import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
@@ -31,6 +34,7 @@ import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.durability.CustomStores;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
@@ -118,7 +122,11 @@ public final class HubBeans {
     }
 
     private boolean isDurable() {
-        return this.properties.durability().store() == DurabilityProperties.Store.JDBC;
+        return this.properties.durability().store() != DurabilityProperties.Store.NONE;
+    }
+
+    private boolean hasCustomStore() {
+        return this.properties.durability().store() == DurabilityProperties.Store.CUSTOM;
     }
 
     /**
@@ -151,7 +159,7 @@ public final class HubBeans {
                 this.application.databases(), this.factory);
     }
 
-    RegistryStore registryStore() {
+    private Set<ChildKey> configuredKeys() {
         // Read only the IDs if the hub is disabled. Creating the full specs requires
         // child types, which a disabled hub does not have.
         Stream<ChildKey> configured = this.properties.enabled()
@@ -161,9 +169,13 @@ public final class HubBeans {
                     .map(ProcessHubProperties.Child::id)
                     .filter((id) -> id != null && !id.isBlank())
                     .map(ChildKey::of);
+        return configured.collect(Collectors.toSet());
+    }
+
+    RegistryStore registryStore() {
         DurableDatabase database = get(DurableDatabase.class);
         return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(),
-                configured.collect(Collectors.toSet()), database.timeout());
+                configuredKeys(), database.timeout());
     }
 
     DurableStates durableStates() {
@@ -172,8 +184,49 @@ public final class HubBeans {
     }
 
     DurableStores stores() {
-        return new DurableStores(get(RegistryStore.class), get(DurableStates.class),
-                PropertyValidation.under(DurableDatabase.PREFIX, this.properties.durability()::checkedCheckpointDelay));
+        Duration delay = PropertyValidation.under(DurableDatabase.PREFIX,
+                this.properties.durability()::checkedCheckpointDelay);
+        if (!hasCustomStore()) {
+            return new DurableStores(get(RegistryStore.class), get(DurableStates.class), delay, List.of());
+        }
+        String registry = customStore(RegistryStore.class, "");
+        String states = customStore(DurableStates.class, "");
+        return new DurableStores(CustomStores.adapt(dependency(registry, RegistryStore.class), configuredKeys()),
+                CustomStores.adapt(dependency(states, DurableStates.class)), delay, List.of(registry, states));
+    }
+
+    /**
+     * Return the name of a store that the application supplies. That of a named hub needs
+     * a qualifier, because hubs that shared a store would overwrite each other's data.
+     * @param reason a clause that explains why the hub needs the store, or an empty string
+     */
+    private String customStore(Class<?> type, String reason) {
+        HubScopedProperties view = this.view;
+        List<String> names = Stream.of(this.factory.getBeanNamesForType(type))
+            .filter((bean) -> view == null || isQualified(bean, view.name()))
+            .toList();
+        List<String> primary = names.stream()
+            .filter((bean) -> this.factory.containsBeanDefinition(bean)
+                    && this.factory.getMergedBeanDefinition(bean).isPrimary())
+            .toList();
+        if (names.size() == 1 || primary.size() == 1) {
+            return ((names.size() == 1) ? names : primary).getFirst();
+        }
+        String property = DurableDatabase.PREFIX + ".store";
+        String subject = ((view != null) ? view.realName(property) : property) + " is custom" + reason + ", but there ";
+        String wanted = type.getName() + ((view != null) ? " with @Qualifier(\"" + view.name() + "\")" : "");
+        throw names.isEmpty()
+                ? new HubStartException(subject + "is no bean of type " + wanted + ".",
+                        "Define such a bean, or select another store.")
+                : new HubStartException(subject + "are several beans of type " + wanted + ": " + names + ".",
+                        "Remove all but one of them, or mark one with @Primary.");
+    }
+
+    private EntityStore entityStore(List<String> types) {
+        return hasCustomStore()
+                ? dependency(customStore(EntityStore.class, " and the entity types " + types + " are durable"),
+                        EntityStore.class)
+                : get(DurableDatabase.class).entityStore(this.properties.durability());
     }
 
     HubSettings settings() {
@@ -257,11 +310,11 @@ public final class HubBeans {
         }
         StateStore store = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
         if (isDurable()) {
-            EntityStore entities = entityTypes.stream().anyMatch(types::isDurable)
-                    ? get(DurableDatabase.class).entityStore(this.properties.durability()) : null;
+            List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
+            EntityStore entities = durable.isEmpty() ? null : entityStore(durable);
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStates.class), entities, types::isDurable);
+            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities, types::isDurable);
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 this.application.clock().getIfUnique(Clock::systemUTC));
@@ -293,8 +346,8 @@ public final class HubBeans {
         HubSettings settings = get(HubSettings.class);
         HubNode node = get(HubNode.class);
         // A single hub may also use a store that the application has configured itself.
-        RegistryStore store = (this.view == null) ? this.factory.getBeanProvider(RegistryStore.class).getIfAvailable()
-                : isDurable() ? get(RegistryStore.class) : null;
+        RegistryStore store = isDurable() ? get(DurableStores.class).registry()
+                : (this.view == null) ? this.factory.getBeanProvider(RegistryStore.class).getIfAvailable() : null;
         return new HubLifecycle(hub, get(ProcessHubTemplate.class), store, get(ChildSources.class),
                 this.properties.startupTimeout(), this.properties.shutdownTimeout(),
                 () -> startupMessage(hub, settings, node));

@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,11 @@ public final class HubRegistrar implements BeanRegistrar {
         List<String> names = HubNames.of(environment);
         if (names.isEmpty()) {
             String store = environment.getProperty("processhub.durability.store", "").strip();
-            new Registration(registry, null, false).addAll(true, store.equalsIgnoreCase(Store.JDBC.name()));
+            new Registration(registry, null, false).addAll(true,
+                    Arrays.stream(Store.values())
+                        .filter((known) -> known.name().equalsIgnoreCase(store))
+                        .findFirst()
+                        .orElse(Store.NONE));
             return;
         }
         HubPropertyNameValidator.requireKnown(environment);
@@ -68,7 +73,7 @@ public final class HubRegistrar implements BeanRegistrar {
             HubScopedProperties view = new HubScopedProperties(name, environment);
             boolean enabled = view.properties().enabled();
             new Registration(registry, view, name.equals(primary)).addAll(enabled,
-                    view.properties().durability().store() == Store.JDBC);
+                    view.properties().durability().store());
             if (enabled) {
                 running.add(view);
             }
@@ -133,13 +138,16 @@ public final class HubRegistrar implements BeanRegistrar {
      */
     private record Registration(BeanRegistry registry, @Nullable HubScopedProperties view, boolean primary) {
 
-        void addAll(boolean enabled, boolean durable) {
+        void addAll(boolean enabled, Store store) {
             // Register the map beans even if the hub is disabled on this member, because
             // the member still stores its share of the hub's maps.
             add("processHubMapQuorum", MapQuorum.class, HubBeans::mapQuorum);
             add("processHubMaps", HubMaps.class, HubBeans::maps);
-            if (durable) {
-                addStores();
+            if (store == Store.JDBC) {
+                addJdbcStores();
+            }
+            if (store != Store.NONE) {
+                add("processHubDurableStores", DurableStores.class, HubBeans::stores);
             }
             if (!enabled) {
                 return;
@@ -163,7 +171,7 @@ public final class HubRegistrar implements BeanRegistrar {
             }
         }
 
-        private void addStores() {
+        private void addJdbcStores() {
             if (!ClassUtils.isPresent(JDBC, null)) {
                 throw new HubStartException(
                         "processhub.durability.store is jdbc, but Spring JDBC is not on the class path.",
@@ -174,7 +182,6 @@ public final class HubRegistrar implements BeanRegistrar {
             add("processHubDurableDatabase", DurableDatabase.class, HubBeans::database);
             add("processHubRegistryStore", RegistryStore.class, HubBeans::registryStore);
             add("processHubDurableStates", DurableStates.class, HubBeans::durableStates);
-            add("processHubDurableStores", DurableStores.class, HubBeans::stores);
         }
 
         private <T> void add(String singleHubName, Class<T> type, Function<HubBeans, T> creator) {

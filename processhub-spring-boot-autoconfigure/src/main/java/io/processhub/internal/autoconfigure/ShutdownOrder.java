@@ -66,8 +66,13 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
         // Include every DataSource: a proxy or a router may resolve its target lazily.
         Set<String> database = new LinkedHashSet<>();
         namesOf(DataSource.class).forEach((dataSource) -> addWithDependencies(dataSource, database));
+        instancesOf(DurableStores.class)
+            .forEach((stores) -> stores.applicationBeans().forEach((store) -> addWithDependencies(store, database)));
         List<String> writers = namesOf(HazelcastInstance.class, ManagedMember.class, RegistryStore.class,
-                DurableStates.class);
+                DurableStates.class)
+            .stream()
+            .filter((writer) -> !database.contains(writer))
+            .toList();
         // Spring stops and destroys a bean only after those that depend on it.
         dependOn(database, writers);
         dependOn(namesOf(TestRows.class), writers);

@@ -51,7 +51,7 @@ class FailureReportClusterTest {
                     misspelt-mode    | 4:13 | 'processhub.cluster.join.mode'             | 'tpc'                | (expected: auto, single, tcp, discovery-client, kubernetes); did you mean 'tcp'?
                     misspelt-option  | 4:16 | 'processhub.migration.hot-swap.handovr'    | 'true'               | There is no setting 'handovr' here (expected: retention, handover,
                     misspelt-group   | 3:15 | 'processhub.migratoin.strategy'            | 'hot-swap'           | There is no setting 'migratoin' here; did you mean 'migration'?
-                    misspelt-store   | 3:12 | 'processhub.durability.store'              | 'jbdc'               | (expected: none, jdbc); did you mean 'jdbc'?
+                    misspelt-store   | 3:12 | 'processhub.durability.store'              | 'jbdc'               | (expected: none, jdbc, custom); did you mean 'jdbc'?
                     unknown-type     | 5:13 | 'processhub.children[1].type'              | 'tiker'              | did you mean 'ticker'?
                     refused-args     | 6:19 | 'processhub.children[0].args.interval'     | '-1s'                | PT-1S (expected: more than 0)
                     unbindable-args  | 6:19 | processhub.children[0].args.interval       | "soon"               | 'soon' is not a valid duration

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.processhub.internal.durability.RegistryStoreContract.row;
+import static io.processhub.internal.durability.JdbcRegistryContract.row;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -33,7 +33,7 @@ class H2RegistryStoreTest {
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
     @Nested
-    class InMemory extends RegistryStoreContract {
+    class InMemory extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -43,7 +43,7 @@ class H2RegistryStoreTest {
     }
 
     @Nested
-    class InAFile extends RegistryStoreContract {
+    class InAFile extends JdbcRegistryContract {
 
         @TempDir
         private Path directory;

@@ -4,7 +4,7 @@ import javax.sql.DataSource;
 
 import io.processhub.support.H2Databases;
 
-class H2StatesTest extends StatesContract {
+class H2StatesTest extends JdbcStatesContract {
 
     @Override
     DataSource database() {

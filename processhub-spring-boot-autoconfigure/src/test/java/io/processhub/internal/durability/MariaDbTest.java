@@ -22,7 +22,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class RegistryWithMariaDbDriver extends RegistryStoreContract {
+    class RegistryWithMariaDbDriver extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -32,7 +32,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class StatesWithMariaDbDriver extends StatesContract {
+    class StatesWithMariaDbDriver extends JdbcStatesContract {
 
         @Override
         DataSource database() {
@@ -52,7 +52,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class RegistryWithMySqlDriver extends RegistryStoreContract {
+    class RegistryWithMySqlDriver extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -62,7 +62,7 @@ class MariaDbTest {
     }
 
     @Nested
-    class StatesWithMySqlDriver extends StatesContract {
+    class StatesWithMySqlDriver extends JdbcStatesContract {
 
         @Override
         DataSource database() {

@@ -31,7 +31,7 @@ class MySqlTest {
     }
 
     @Nested
-    class RegistryWithServerPreparedStatements extends RegistryStoreContract {
+    class RegistryWithServerPreparedStatements extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -41,7 +41,7 @@ class MySqlTest {
     }
 
     @Nested
-    class StatesWithServerPreparedStatements extends StatesContract {
+    class StatesWithServerPreparedStatements extends JdbcStatesContract {
 
         @Override
         DataSource database() {
@@ -61,7 +61,7 @@ class MySqlTest {
     }
 
     @Nested
-    class RegistryWithAffectedRowsAndRewrittenBatches extends RegistryStoreContract {
+    class RegistryWithAffectedRowsAndRewrittenBatches extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -71,7 +71,7 @@ class MySqlTest {
     }
 
     @Nested
-    class StatesWithAffectedRowsAndRewrittenBatches extends StatesContract {
+    class StatesWithAffectedRowsAndRewrittenBatches extends JdbcStatesContract {
 
         @Override
         DataSource database() {

@@ -5,12 +5,12 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 
 /** Child types that store one text: durable or not, and as a child or an entity. */
-final class Notes {
+public final class Notes {
 
     private Notes() {
     }
 
-    interface NoteApi {
+    public interface NoteApi {
 
         String read();
 
@@ -60,7 +60,7 @@ final class Notes {
     }
 
     @HubProcess("note")
-    static class DurableNote extends Note {
+    public static class DurableNote extends Note {
 
         DurableNote(ChildContext<Void> child) {
             super(child);
@@ -69,7 +69,7 @@ final class Notes {
     }
 
     @HubProcess(value = "draft", durable = false)
-    static class Draft extends Note {
+    public static class Draft extends Note {
 
         Draft(ChildContext<Void> child) {
             super(child);
@@ -78,7 +78,7 @@ final class Notes {
     }
 
     @HubProcess(value = "page", idleTimeout = "10m")
-    static class Page extends Note {
+    public static class Page extends Note {
 
         Page(ChildContext<Void> child) {
             super(child);

@@ -55,7 +55,7 @@ class PostgresTest {
     }
 
     @Nested
-    class StatesWithRewrittenBatches extends StatesContract {
+    class StatesWithRewrittenBatches extends JdbcStatesContract {
 
         @Override
         DataSource database() {
@@ -65,7 +65,7 @@ class PostgresTest {
     }
 
     @Nested
-    class RegistryWithRewrittenBatches extends RegistryStoreContract {
+    class RegistryWithRewrittenBatches extends JdbcRegistryContract {
 
         @Override
         DataSource database() {
@@ -75,7 +75,7 @@ class PostgresTest {
     }
 
     @Nested
-    class StatesWithDefaults extends StatesContract {
+    class StatesWithDefaults extends JdbcStatesContract {
 
         @Override
         DataSource database() {
@@ -95,7 +95,7 @@ class PostgresTest {
     }
 
     @Nested
-    class RegistryWithDefaults extends RegistryStoreContract {
+    class RegistryWithDefaults extends JdbcRegistryContract {
 
         @Override
         DataSource database() {

@@ -44,7 +44,13 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
         NONE,
 
         /** Persist children in the database of the application's {@code DataSource}. */
-        JDBC
+        JDBC,
+
+        /**
+         * Persist children through the application's {@code RegistryStore},
+         * {@code DurableStates} and {@code EntityStore} beans.
+         */
+        CUSTOM
 
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 
 import com.hazelcast.map.MapStore;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,11 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
     @Override
     public RegistryBucket load(Integer bucket) {
         try {
-            return RegistryBucket.stored(this.store.load(bucket));
+            return RegistryBucket.stored(this.store.load(bucket)
+                .stream()
+                .map((row) -> DurableRecords.recovered(row.spec(), row.epoch(), row.version(), row.startId(),
+                        row.removedAt(), row.revision()))
+                .toList());
         }
         catch (NotStoredException ex) {
             throw new StoreRefusal(String.valueOf(ex.getMessage()));

@@ -17,12 +17,13 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
-import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
+import io.processhub.runtime.RegistryStore;
 import io.processhub.support.LongRun;
+import io.processhub.test.RegistryStoreContract;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests that the registry store must pass on every supported database. */
-abstract class RegistryStoreContract {
+abstract class JdbcRegistryContract extends RegistryStoreContract {
 
     private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
@@ -51,6 +52,16 @@ abstract class RegistryStoreContract {
         this.store = store(Set.of());
     }
 
+    @Override
+    protected RegistryStore store() {
+        return store(Set.of());
+    }
+
+    @Override
+    protected int rounds() {
+        return LongRun.size(8, 200);
+    }
+
     private JdbcRegistryStore store(Set<ChildKey> kept) {
         return new JdbcRegistryStore(this.database, TABLES, "hub", kept, Duration.ofSeconds(30));
     }
@@ -61,114 +72,18 @@ abstract class RegistryStoreContract {
                 startId, removedAt);
     }
 
-    @Test
-    void idsDifferingInCaseOrTrailingSpaceAreDistinct() {
-        write(row("a", 1, 1, 1, 0), row("A", 1, 1, 1, 0), row("a ", 1, 1, 1, 0), row("ä", 1, 1, 1, 0));
-        assertThat(this.store.load(7)).extracting((row) -> row.key().value())
-            .containsExactlyInAnyOrder("a", "A", "a ", "ä");
-    }
-
     private void write(ChildRecord... rows) {
         this.store.save(7, List.of(rows), List.of());
     }
 
     @Test
-    void recordIsLoadedWithFullSpecAndWithoutClaims() {
-        ChildSpec spec = ChildSpec.of("EUR/USD ☂ 𝄞", "price-feed", new Json("{\"rate\": 0.1000000000000000000001}"))
-            .tag("fx")
-            .tag("spot")
-            .metadata("tenant", "acme's \"best\"")
-            .restart(RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT))
-            .shutdown(Duration.ofMillis(1500))
-            .requireLabel("zone", "eu");
-        ChildSpec bound = ChildSpec.of("plain", "worker", null).boundTo(List.of("a", "b"));
-        ChildRecord first = row("x", 1L << 52, 3, Long.MIN_VALUE + 5, 0);
-        write(new ChildRecord(spec, 1L << 52, 3, first.claims(), Long.MIN_VALUE + 5, 0),
-                new ChildRecord(bound, 9, 1, List.of(), 8, 0));
-        assertThat(this.store.load(7)).containsExactlyInAnyOrder(
-                new ChildRecord(spec, 1L << 52, -1, List.of(), Long.MIN_VALUE + 5, 0),
-                new ChildRecord(bound, 9, -1, List.of(), 8, 0));
-        assertThat(this.store.load(8)).isEmpty();
-    }
-
-    @Test
-    void stoppedChildSurvivesRoundTrip() {
-        write(row("a", 5, 3, 1, 1234));
-        assertThat(this.store.load(7)).singleElement()
-            .isEqualTo(new ChildRecord(row("a", 5, 3, 1, 1234).spec(), 5, 3, List.of(), 1, 1234));
-    }
-
-    @Test
-    void newerRowsReplaceOlderOnesInBatch() {
-        write(IntStream.range(0, 1000).mapToObj((i) -> row("a" + i, 5, 1, 1, 0)).toArray(ChildRecord[]::new));
-        write(IntStream.range(500, 1500).mapToObj((i) -> row("a" + i, 5, 2, 1, 99)).toArray(ChildRecord[]::new));
-        assertThat(this.store.load(7)).hasSize(1500).filteredOn(ChildRecord::isRemoved).hasSize(1000);
-    }
-
-    @Test
-    void olderRowIsRejectedAndItsBatchRolledBack() {
-        write(row("b", 6, 1, 2, 0));
-        assertThatExceptionOfType(NotStoredException.class)
-            .isThrownBy(() -> this.store.save(7, List.of(row("a", 1, 1, 1, 0), row("b", 5, 9, 1, 0)), List.of()))
-            .withMessageContaining("has a newer row of child 'b'");
-        assertThat(this.store.load(7)).extracting(ChildRecord::startId).containsExactly(2L);
-    }
-
-    @Test
-    void stopReplacesStartOfSameEpochButNotViceVersa() {
-        write(row("a", 5, 3, 1, 0));
-        write(row("a", 5, 0, 1, 77));
-        assertThat(this.store.load(7)).allMatch(ChildRecord::isRemoved);
-        assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> write(row("a", 5, -1, 1, 0)));
-        assertThat(this.store.load(7)).allMatch(ChildRecord::isRemoved);
-    }
-
-    @Test
-    void theSameRowMayBeWrittenAgain() {
-        write(row("a", 5, 1, 1, 0));
-        write(row("a", 5, 1, 1, 0));
-        assertThat(this.store.load(7)).hasSize(1);
-    }
-
-    @Test
-    void largeArgumentsAndMetadataAreStoredWhole() {
-        String large = "ä".repeat(70_000);
-        ChildSpec spec = ChildSpec.of("a", "worker", new Json("\"" + large + "\"")).metadata("note", large);
-        write(new ChildRecord(spec, 1, 1, List.of(), 1, 0));
-        assertThat(this.store.load(7)).singleElement().matches((row) -> row.spec().equals(spec), "has the whole spec");
-    }
-
-    @Test
-    void aNewerEpochReplacesEveryColumnOfAStoppedRowWithAHigherVersion() {
-        write(row("a", 5, 9, 1, 77));
-        write(row("a", 6, 1, 2, 88));
+    void loadedRecordIsMarkedAsRecoveredAndRejectionNamesTheChild() {
+        write(row("b", 6, 3, 2, 0));
         assertThat(this.store.load(7))
-            .containsExactly(new ChildRecord(row("a", 6, 1, 2, 88).spec(), 6, 1, List.of(), 2, 88));
-    }
-
-    @Test
-    void theNewerEpochWinsWhenTwoFirstWritesRace() {
-        JdbcRegistryStore other = store(Set.of());
-        for (int round = 0; round < LongRun.size(8, 200); round++) {
-            List<String> keys = IntStream.range(round * 10, round * 10 + 10).mapToObj(String::valueOf).toList();
-            Race.run(() -> {
-                try {
-                    this.store.save(7, keys.stream().map((key) -> row(key, 5, 9, 1, 0)).toList(), List.of());
-                }
-                catch (NotStoredException ex) {
-                    assertThat(ex).hasMessageContaining("has a newer row");
-                }
-            }, () -> other.save(7, keys.reversed().stream().map((key) -> row(key, 6, 1, 2, 0)).toList(), List.of()));
-        }
-        assertThat(this.store.load(7)).extracting(ChildRecord::epoch).containsOnly(6L);
-    }
-
-    @Test
-    void deleteRemovesRowUnlessNewerOneReplacedIt() {
-        write(row("a", 5, 3, 1, 99), row("b", 6, 1, 2, 0), row("c", 5, 3, 1, 99));
-        this.store.save(7, List.of(), List.of(row("a", 5, 3, 1, 99), row("b", 5, 3, 1, 99)));
-        assertThat(this.store.load(7)).extracting(ChildRecord::key)
-            .containsExactlyInAnyOrder(ChildKey.of("b"), ChildKey.of("c"));
+            .containsExactly(new ChildRecord(row("b", 6, 3, 2, 0).spec(), 6, -1, List.of(), 2, 0));
+        assertThatExceptionOfType(NotStoredException.class)
+            .isThrownBy(() -> write(row("a", 1, 1, 1, 0), row("b", 5, 9, 1, 0)))
+            .withMessageContaining("has a newer row of child 'b'");
     }
 
     @Test

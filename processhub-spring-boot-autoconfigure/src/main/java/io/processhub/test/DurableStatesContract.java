@@ -1,8 +1,5 @@
-package io.processhub.internal.durability;
+package io.processhub.test;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,41 +8,43 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
-
-import javax.sql.DataSource;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.durability.DurableTables;
-import io.processhub.durability.JdbcStates;
+import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
-import io.processhub.support.LongRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.jdbc.core.JdbcTemplate;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests that the state store must pass on every supported database. */
-abstract class StatesContract {
+/**
+ * The tests that every {@link DurableStates} must pass. Extend this class, and give each
+ * test empty storage, for example in a {@code @BeforeEach} method. The tests require
+ * JUnit Jupiter and AssertJ. They cannot check that written data survives a crash of the
+ * storage.
+ */
+public abstract class DurableStatesContract {
 
     private static final ChildKey KEY = ChildKey.of("EUR/USD");
 
-    private DataSource database;
+    /** Create the tests. */
+    protected DurableStatesContract() {
+    }
 
-    private JdbcStates states;
+    /**
+     * Return a store on the storage of the current test. Each call stands for another
+     * member, so return a new instance if members have their own.
+     * @return the store
+     */
+    protected abstract DurableStates store();
 
-    abstract DataSource database();
-
-    @BeforeEach
-    void createTables() {
-        this.database = database();
-        DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.create(this.database);
-        new JdbcTemplate(this.database).update("delete from PROCESSHUB_STATE");
-        this.states = new JdbcStates(this.database, tables, "hub", Duration.ofSeconds(30));
+    /**
+     * Return how often the tests of concurrent writes are repeated.
+     * @return the number of rounds; 8 by default
+     */
+    protected int rounds() {
+        return 8;
     }
 
     private static StoredState state(long startId, long epoch, long version, byte... bytes) {
@@ -53,11 +52,11 @@ abstract class StatesContract {
     }
 
     private void save(StoredState state) {
-        this.states.save(Map.of(KEY, state));
+        store().save(Map.of(KEY, state));
     }
 
     private StoredState load() {
-        StoredState found = this.states.load(KEY);
+        StoredState found = store().load(KEY);
         if (found == null) {
             throw new AssertionError("no state");
         }
@@ -69,7 +68,7 @@ abstract class StatesContract {
         save(state(Long.MIN_VALUE + 1, 1L << 52, 3, (byte) 0, (byte) -1, (byte) 127));
         assertThat(load()).usingRecursiveComparison()
             .isEqualTo(state(Long.MIN_VALUE + 1, 1L << 52, 3, (byte) 0, (byte) -1, (byte) 127));
-        assertThat(this.states.load(ChildKey.of("other"))).isNull();
+        assertThat(store().load(ChildKey.of("other"))).isNull();
     }
 
     @Test
@@ -83,45 +82,27 @@ abstract class StatesContract {
         assertThat(load().bytes()).as("a write from an older epoch is ignored").containsExactly(6);
     }
 
-    /** The other side of a network partition may write concurrently. */
-    @Test
-    void concurrentlyWrittenNewerStateIsNotOverwritten() throws SQLException {
-        save(state(1, 5, 1, (byte) 5));
-        try (Connection other = this.database.getConnection()) {
-            other.setAutoCommit(false);
-            other.createStatement().executeUpdate("update PROCESSHUB_STATE set epoch = 7");
-            CompletableFuture<Void> older = CompletableFuture.runAsync(() -> save(state(1, 6, 1, (byte) 6)));
-            assertThat(older).as("waits for the row lock")
-                .failsWithin(Duration.ofMillis(300))
-                .withThrowableOfType(TimeoutException.class);
-            other.commit();
-            assertThat(older).succeedsWithin(Duration.ofSeconds(20));
-        }
-        assertThat(load().epoch()).isEqualTo(7);
-    }
-
     /** Even rounds write the same keys in opposite orders, which must not deadlock. */
     @Test
     void theNewerEpochWinsWhenTwoFirstWritesRace() {
-        JdbcStates other = new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "hub",
-                Duration.ofSeconds(30));
+        DurableStates one = store();
+        DurableStates other = store();
         Comparator<ChildKey> order = Comparator.comparing(ChildKey::value);
-        for (int round = 0; round < LongRun.size(8, 200); round++) {
+        for (int round = 0; round < rounds(); round++) {
             Map<ChildKey, StoredState> older = new TreeMap<>(order);
             Map<ChildKey, StoredState> newer = new TreeMap<>((round % 2 == 0) ? order.reversed() : order);
             for (int i = 0; i < 10; i++) {
                 older.put(ChildKey.of(round + "-" + i), state(1, 5, 9, (byte) 5));
                 newer.put(ChildKey.of(round + "-" + i), state(1, 6, 1, (byte) 6));
             }
-            Race.run(() -> this.states.save(older), () -> other.save(newer));
+            Race.run(() -> one.save(older), () -> other.save(newer));
+            assertThat(newer.keySet())
+                .allSatisfy((key) -> assertThat(one.load(key)).usingRecursiveComparison().isEqualTo(newer.get(key)));
         }
-        assertThat(
-                new JdbcTemplate(this.database).queryForList("select distinct epoch from PROCESSHUB_STATE", Long.class))
-            .containsExactly(6L);
     }
 
     @Test
-    void aStateLargerThanABlobColumnIsStoredWhole() {
+    void aLargeStateIsStoredWhole() {
         for (int size : List.of(65_536, 70_000, 1 << 20)) {
             byte[] large = new byte[size];
             Arrays.fill(large, (byte) 'x');
@@ -139,9 +120,9 @@ abstract class StatesContract {
         for (int i = 0; i < 12; i++) {
             many.put(ChildKey.of("child-" + i), state(1, 1, 1, large));
         }
-        this.states.save(many);
+        store().save(many);
         for (ChildKey key : many.keySet()) {
-            StoredState found = this.states.load(key);
+            StoredState found = store().load(key);
             assertThat((found != null) ? found.bytes() : null).isEqualTo(large);
         }
     }
@@ -149,18 +130,24 @@ abstract class StatesContract {
     @Test
     void deletedStateIsNotLoaded() {
         save(state(1, 5, 3, (byte) 3));
-        this.states.forget(List.of(KEY, ChildKey.of("other")));
-        assertThat(this.states.load(KEY)).isNull();
+        store().forget(List.of(KEY, ChildKey.of("other")));
+        assertThat(store().load(KEY)).isNull();
     }
 
     @Test
-    void hubsSharingTableAreIsolated() {
-        save(state(1, 5, 3, (byte) 3));
-        JdbcStates other = new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "other",
-                Duration.ofSeconds(30));
-        assertThat(other.load(KEY)).isNull();
-        other.forget(List.of(KEY));
-        assertThat(this.states.load(KEY)).isNotNull();
+    void idsDifferingInCaseOrTrailingSpaceAreDistinct() {
+        List<ChildKey> keys = Stream.of("a", "A", "a ", "ä").map(ChildKey::of).toList();
+        keys.forEach((key) -> store().save(Map.of(key, state(keys.indexOf(key), 1, 1, (byte) 1))));
+        assertThat(keys).map((key) -> Objects.requireNonNull(store().load(key)).startId())
+            .containsExactly(0L, 1L, 2L, 3L);
+    }
+
+    @Test
+    void anOlderStateDoesNotPreventTheOthersInItsBatchFromBeingSaved() {
+        save(state(1, 6, 1, (byte) 6));
+        store().save(Map.of(KEY, state(1, 5, 9, (byte) 5), ChildKey.of("other"), state(1, 1, 1, (byte) 1)));
+        assertThat(load().epoch()).isEqualTo(6);
+        assertThat(store().load(ChildKey.of("other"))).isNotNull();
     }
 
 }
