@@ -46,6 +46,9 @@ public record DurableTables(String prefix) {
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]*");
 
+    /** Matches the start of a name in a script. An index name must not have a schema. */
+    private static final Pattern PREFIXED_NAME = Pattern.compile("(index if not exists )?" + PREFIX);
+
     /**
      * Create the table names for a prefix.
      * @throws IllegalArgumentException if the prefix is not a plain SQL identifier,
@@ -163,11 +166,9 @@ public record DurableTables(String prefix) {
             if (script == null) {
                 throw new IllegalStateException(name + " was not found in the package of " + DurableTables.class);
             }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8)
-                // The name of an index must not include a schema.
-                .replace("exists " + PREFIX + "ENTITY_ALARM", "exists \0ENTITY_ALARM")
-                .replace(PREFIX, this.prefix)
-                .replace("\0", this.prefix.substring(this.prefix.indexOf('.') + 1));
+            String unqualified = this.prefix.substring(this.prefix.indexOf('.') + 1);
+            return PREFIXED_NAME.matcher(new String(script.readAllBytes(), StandardCharsets.UTF_8))
+                .replaceAll((found) -> (found.group(1) != null) ? found.group(1) + unqualified : this.prefix);
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
@@ -228,6 +229,16 @@ public record DurableTables(String prefix) {
      */
     public void deleteChildren(DataSource database, String hubId) {
         delete(database, List.of(children(), states()), hubId);
+    }
+
+    /**
+     * Delete all entities of a hub.
+     * @param database the database to delete from
+     * @param hubId the ID of the hub
+     * @throws DataAccessException if the deletion fails
+     */
+    public void deleteEntities(DataSource database, String hubId) {
+        delete(database, List.of(entityTable()), hubId);
     }
 
     /**

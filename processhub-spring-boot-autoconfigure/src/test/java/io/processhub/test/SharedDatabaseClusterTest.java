@@ -11,6 +11,8 @@ import javax.sql.DataSource;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.durability.Notes;
+import io.processhub.internal.durability.Notes.NoteApi;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,6 +67,7 @@ class SharedDatabaseClusterTest {
                 .map((property) -> "--" + property)
                 .toArray(String[]::new));
         live.getBean(ProcessHubTemplate.class).start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
+        live.getBean(ProcessHubTemplate.class).entity(NoteApi.class, "live").save("of the application");
     }
 
     @AfterAll
@@ -75,7 +78,8 @@ class SharedDatabaseClusterTest {
     private static List<List<Map<String, Object>>> rows() {
         JdbcTemplate jdbc = new JdbcTemplate(live.getBean(DataSource.class));
         return List.of(jdbc.queryForList("select hub_id, ruling, voters from PROCESSHUB_RULING"),
-                jdbc.queryForList("select hub_id, child_key, epoch, removed_at from PROCESSHUB_CHILD"));
+                jdbc.queryForList("select hub_id, child_key, epoch, removed_at from PROCESSHUB_CHILD"),
+                jdbc.queryForList("select hub_id, child_key from PROCESSHUB_ENTITY"));
     }
 
     @Test
@@ -88,6 +92,8 @@ class SharedDatabaseClusterTest {
             assertThat(hub.children()).isEmpty();
             hub.start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
             hub.stop("live").join().orThrow();
+            assertThat(hub.entity(NoteApi.class, "live").read()).isEmpty();
+            hub.entity(NoteApi.class, "live").save("of the test");
             hub.start(ChildSpec.of("left-running", SleepingChild.class)).join().orThrow();
         }
         finally {
@@ -112,7 +118,7 @@ class SharedDatabaseClusterTest {
 
     @PlainApplication
     @ImportAutoConfiguration(DataSourceAutoConfiguration.class)
-    @Import(SleepingChild.class)
+    @Import({ SleepingChild.class, Notes.Page.class })
     static class Application {
 
     }

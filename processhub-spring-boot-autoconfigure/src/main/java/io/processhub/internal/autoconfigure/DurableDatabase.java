@@ -75,7 +75,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
      * Return the store for durable entities, after creating or checking its table.
      * @throws HubStartException if the table is missing or may not be read
      */
-    EntityStore entityStore(DurabilityProperties properties) {
+    EntityStore entityStore(DurabilityProperties properties, ListableBeanFactory beans) {
         String table = this.tables.entityTable();
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, this.source)) {
@@ -97,6 +97,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
             log.warn("The table {} could not be checked; calls to entities fail until the database is reachable: {}",
                     table, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
         }
+        TestRows.cleanUpEntities(this, beans);
         return new JdbcEntityStore(this.source, this.tables, this.hubId, this.timeout);
     }
 

@@ -174,8 +174,8 @@ public final class HubBeans {
 
     RegistryStore registryStore() {
         DurableDatabase database = get(DurableDatabase.class);
-        return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(),
-                configuredKeys(), database.timeout());
+        return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(), configuredKeys(),
+                database.timeout());
     }
 
     DurableStates durableStates() {
@@ -198,7 +198,8 @@ public final class HubBeans {
     /**
      * Return the name of a store that the application supplies. That of a named hub needs
      * a qualifier, because hubs that shared a store would overwrite each other's data.
-     * @param reason a clause that explains why the hub needs the store, or an empty string
+     * @param reason a clause that explains why the hub needs the store, or an empty
+     * string
      */
     private String customStore(Class<?> type, String reason) {
         HubScopedProperties view = this.view;
@@ -226,7 +227,7 @@ public final class HubBeans {
         return hasCustomStore()
                 ? dependency(customStore(EntityStore.class, " and the entity types " + types + " are durable"),
                         EntityStore.class)
-                : get(DurableDatabase.class).entityStore(this.properties.durability());
+                : get(DurableDatabase.class).entityStore(this.properties.durability(), this.factory);
     }
 
     HubSettings settings() {
@@ -314,7 +315,8 @@ public final class HubBeans {
             EntityStore entities = durable.isEmpty() ? null : entityStore(durable);
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities, types::isDurable);
+            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities,
+                    types::isDurable);
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 this.application.clock().getIfUnique(Clock::systemUTC));

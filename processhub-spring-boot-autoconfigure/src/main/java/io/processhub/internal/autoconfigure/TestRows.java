@@ -98,6 +98,14 @@ public final class TestRows implements DisposableBean {
         return id;
     }
 
+    /** Delete the entities of a hub after the test, if its rows are the test's own. */
+    static void cleanUpEntities(DurableDatabase database, ListableBeanFactory beans) {
+        TestRows test = beans.getBeanProvider(TestRows.class).getIfAvailable();
+        if (test != null && database.hubId().endsWith(test.suffix)) {
+            test.cleanups.add(() -> database.tables().deleteEntities(database.source(), database.hubId()));
+        }
+    }
+
     @Override
     public void destroy() {
         if (!this.clusterEnded.getAsBoolean()) {
@@ -107,8 +115,9 @@ public final class TestRows implements DisposableBean {
             this.cleanups.forEach(Runnable::run);
         }
         catch (RuntimeException ex) {
-            log.warn("Failed to delete this test's rows from the ProcessHub tables. Other tests are not affected. To "
-                    + "free the space, delete the rows whose hub_id ends with '{}'. Cause: {}",
+            log.warn(
+                    "Failed to delete this test's rows from the ProcessHub tables. Other tests are not affected. To "
+                            + "free the space, delete the rows whose hub_id ends with '{}'. Cause: {}",
                     this.suffix, ex.toString());
         }
     }

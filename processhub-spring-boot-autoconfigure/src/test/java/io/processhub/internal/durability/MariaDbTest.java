@@ -6,10 +6,11 @@ import io.processhub.support.MariaDbServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
- * Runs the registry, state and arbiter contracts on MariaDB, with both the MariaDB and
- * the MySQL driver.
+ * Runs the registry, state, entity and arbiter contracts on MariaDB, with both the
+ * MariaDB and the MySQL driver.
  */
 class MariaDbTest {
 
@@ -77,6 +78,38 @@ class MariaDbTest {
         @Override
         DataSource database() {
             return server.database("mysql");
+        }
+
+    }
+
+    @Nested
+    class EntitiesWithMariaDbDriver extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return server.database("mariadb");
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntitiesWithMySqlDriver extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return server.database("mysql");
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntityMigration extends EntityMigrationContract {
+
+        @Override
+        DataSource database() {
+            return server.database("mariadb");
         }
 
     }

@@ -7,10 +7,11 @@ import io.processhub.support.MySqlServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
- * Runs the registry, state and arbiter contracts on MySQL, with the driver options that
- * change how parameters are sent and how rows are counted.
+ * Runs the registry, state, entity and arbiter contracts on MySQL, with the driver
+ * options that change how parameters are sent and how rows are counted.
  */
 class MySqlTest {
 
@@ -86,6 +87,38 @@ class MySqlTest {
         @Override
         DataSource database() {
             return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class EntitiesWithServerPreparedStatements extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntitiesWithAffectedRowsAndRewrittenBatches extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntityMigration extends EntityMigrationContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
         }
 
     }

@@ -13,6 +13,7 @@ import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -23,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the registry, state and arbiter contracts on PostgreSQL. */
+/** Runs the registry, state, entity and arbiter contracts on PostgreSQL. */
 class PostgresTest {
 
     @AutoClose
@@ -115,6 +116,38 @@ class PostgresTest {
                 .ignoreExceptions()
                 .untilAsserted(() -> store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
             assertThat(store.load(7)).extracting((row) -> row.key().value()).containsExactlyInAnyOrder("a", "c");
+        }
+
+    }
+
+    @Nested
+    class EntitiesWithDefaults extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntitiesWithRewrittenBatches extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return rewritingBatches();
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntityMigration extends EntityMigrationContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
         }
 
     }
