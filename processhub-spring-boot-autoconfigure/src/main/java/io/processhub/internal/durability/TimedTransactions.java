@@ -19,6 +19,7 @@ import org.slf4j.Logger;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.NonTransientDataAccessResourceException;
+import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.dao.RecoverableDataAccessException;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -127,14 +128,15 @@ public final class TimedTransactions {
     /**
      * Run the transaction, and retry it after a duplicate key error. When two
      * transactions insert the same key, H2's {@code merge} fails in the second one. The
-     * retry finds the inserted row and compares the epochs.
+     * retry finds the inserted row and compares the epochs. MySQL and MariaDB may report
+     * such a conflict as a deadlock, which is retried too.
      */
     private <T> T performWithRetry(Supplier<T> work, AtomicReference<Stage> stage) {
         for (int attempt = 1;; attempt++) {
             try {
                 return perform(work, stage);
             }
-            catch (DuplicateKeyException ex) {
+            catch (DuplicateKeyException | PessimisticLockingFailureException ex) {
                 if (attempt == MAX_ATTEMPTS || stage.get() != Stage.OPEN) {
                     throw ex;
                 }
