@@ -1,20 +1,29 @@
 package io.processhub.test;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
+import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
+import io.processhub.HubProcess;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
 import io.processhub.internal.child.StandaloneChildRunner;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.type.EarlyContext;
 import io.processhub.restart.ExitReason;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -22,21 +31,34 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JacksonModule;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySourcesPropertyResolver;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * Runs a single child in a test, without Spring and without a cluster. The child runs and
  * receives calls as it does in a hub, and its arguments, states and messages are
  * serialized as JSON.
  * <p>
- * {@link ChildContext#sleep} uses a simulated clock that only {@link #timePasses}
- * advances. The test fails if the child does not sleep or end within 30 seconds of real
- * time in that method, or if any other wait exceeds one minute.
+ * {@link ChildContext#sleep}, alarms and idle timeouts use a simulated clock that only
+ * {@link #timePasses} advances. The test fails if the child does not sleep or end within
+ * 30 seconds of real time in that method, or if any other wait exceeds one minute.
  */
 public final class ChildTestKit implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Function<ChildContext<@Nullable Object>, ? extends ChildProcess<?>> constructor;
+    private final Function<ChildContext<@Nullable Object>, ?> constructor;
+
+    /** The class of a child without {@code run}, otherwise null. */
+    private final @Nullable Class<?> type;
+
+    private @Nullable Duration idleTimeout;
+
+    private TestClock clock = new TestClock();
 
     private final @Nullable Object args;
 
@@ -56,11 +78,16 @@ public final class ChildTestKit implements AutoCloseable {
 
     private boolean endAwaited;
 
-    private ChildTestKit(Function<ChildContext<@Nullable Object>, ? extends ChildProcess<?>> constructor,
-            @Nullable Object args) {
+    private ChildTestKit(Function<ChildContext<@Nullable Object>, ?> constructor, @Nullable Object args) {
+        this(ChildSpec.of("test", "test", args), null, constructor);
+    }
+
+    private ChildTestKit(ChildSpec spec, @Nullable Class<?> type,
+            Function<ChildContext<@Nullable Object>, ?> constructor) {
         this.constructor = constructor;
-        this.args = args;
-        this.spec = ChildSpec.of("test", "test", args);
+        this.type = type;
+        this.args = spec.args();
+        this.spec = spec;
     }
 
     /**
@@ -95,6 +122,109 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public static ChildTestKit of(ChildProcess<Void> child) {
         return new ChildTestKit((context) -> child, null);
+    }
+
+    /**
+     * Create a kit for a child that has no {@code run} method and is not an entity.
+     * @param <A> the type of the arguments
+     * @param <T> the type of the child
+     * @param type the child's class
+     * @param constructor creates the child from its context
+     * @param args the child's arguments, or {@code null} if it takes none
+     * @return a kit that has not been started
+     * @throws IllegalArgumentException if the class has a {@code run} method
+     */
+    @SuppressWarnings("unchecked")
+    public static <A, T> ChildTestKit withoutRun(Class<T> type, Function<ChildContext<A>, T> constructor,
+            @Nullable A args) {
+        requireNoRun(type);
+        return new ChildTestKit(ChildSpec.of("test", "test", args), type,
+                (context) -> constructor.apply((ChildContext<A>) context));
+    }
+
+    /**
+     * Create a kit for an entity. After {@link #start()}, a call or an alarm activates
+     * the entity, and it is passivated when its idle timeout has passed.
+     * @param <T> the type of the entity
+     * @param type the entity's class, whose {@link HubProcess} annotation has an idle
+     * timeout
+     * @param id the ID of the entity
+     * @param constructor creates a new instance for each activation
+     * @return a kit that has not been started
+     * @throws IllegalArgumentException if the class is not an entity type, or the ID is
+     * invalid
+     */
+    @SuppressWarnings("unchecked")
+    public static <T> ChildTestKit entity(Class<T> type, String id, Function<ChildContext<Void>, T> constructor) {
+        requireNoRun(type);
+        HubProcess annotation = AnnotatedElementUtils.findMergedAnnotation(type, HubProcess.class);
+        if (annotation == null || annotation.idleTimeout().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "type: " + type.getName() + " (expected: a class whose @HubProcess has an idleTimeout)");
+        }
+        ChildSpec spec = ChildSpec.of(EntityKeys.of(annotation.value(), id).value(), annotation.value(), null);
+        return new ChildTestKit(spec, type, (context) -> constructor.apply((ChildContext<Void>) (Object) context));
+    }
+
+    private static void requireNoRun(Class<?> type) {
+        if (ChildProcess.class.isAssignableFrom(type)) {
+            throw new IllegalArgumentException(
+                    "type: " + type.getName() + " (expected: a class that does not implement ChildProcess)");
+        }
+    }
+
+    /**
+     * Set the idle timeout of an entity. By default, it is that of the annotation, with
+     * the default values of any property placeholders.
+     * @param idleTimeout the idle timeout
+     * @return this kit
+     * @throws IllegalArgumentException if the timeout is not positive
+     * @throws IllegalStateException if the child has already been started or is not an
+     * entity
+     */
+    public ChildTestKit idleTimeout(Duration idleTimeout) {
+        requireNew();
+        requireEntity();
+        if (!idleTimeout.isPositive()) {
+            throw new IllegalArgumentException("idleTimeout: " + idleTimeout + " (expected: more than 0)");
+        }
+        this.idleTimeout = idleTimeout;
+        return this;
+    }
+
+    private void requireEntity() {
+        if (!EntityKeys.isEntity(this.spec.key())) {
+            throw new IllegalStateException("the child is not an entity (expected: a kit from ChildTestKit.entity)");
+        }
+    }
+
+    private @Nullable Duration resolveIdleTimeout(Class<?> type) {
+        HubProcess annotation = AnnotatedElementUtils.findMergedAnnotation(type, HubProcess.class);
+        if (this.idleTimeout != null || annotation == null || !EntityKeys.isEntity(this.spec.key())) {
+            return this.idleTimeout;
+        }
+        try {
+            return DurationStyle.detectAndParse(new PropertySourcesPropertyResolver(new MutablePropertySources())
+                .resolveRequiredPlaceholders(annotation.idleTimeout())
+                .strip());
+        }
+        catch (IllegalArgumentException ex) {
+            throw new IllegalStateException("the idleTimeout '" + annotation.idleTimeout()
+                    + "' cannot be resolved (expected: a call to idleTimeout() first)", ex);
+        }
+    }
+
+    /**
+     * Set the clock that {@link #timePasses} advances, so that the child can read it too.
+     * By default, the kit has its own, which starts at the current time.
+     * @param clock the clock
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
+    public ChildTestKit clock(TestClock clock) {
+        requireNew();
+        this.clock = clock;
+        return this;
     }
 
     /**
@@ -155,14 +285,34 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
-     * Start the child on its own thread and return immediately.
+     * Start the child on its own thread and return immediately. An entity is activated
+     * later, by its first call.
      * @return this kit
      * @throws IllegalStateException if the child has already been started
      */
     public ChildTestKit start() {
         requireNew();
+        StandaloneChildRunner started = new StandaloneChildRunner(this.spec,
+                (this.type != null) ? beanWithoutRun(this.type) : beanWithRun(), this.role, this.state, this.modules,
+                this.clock);
+        this.running = started;
+        // Wait for the exit reason, not only for run() to return: a stop before the
+        // reason is recorded would hide a failure.
+        started.end().thenRun(this.time::end);
+        started.start();
+        return this;
+    }
+
+    private StandaloneChildRunner.Bean beanWithoutRun(Class<?> type) {
+        // No thread sleeps on the simulated clock, so there is none to wait for.
+        this.time.end();
+        return new StandaloneChildRunner.Bean(type, this.constructor,
+                (context) -> new TimedContext(context, null, this::recordCheckpoint), resolveIdleTimeout(type));
+    }
+
+    private StandaloneChildRunner.Bean beanWithRun() {
         EarlyContext early = new EarlyContext(this.spec, this.args);
-        ChildProcess<?> child = this.constructor.apply(early);
+        ChildProcess<?> child = (ChildProcess<?>) this.constructor.apply(early);
         ProxyFactory proxy = new ProxyFactory(child);
         proxy.addAdvice((MethodInterceptor) (call) -> {
             if (call.getArguments().length == 1 && call.getArguments()[0] instanceof ChildContext<?> context
@@ -171,14 +321,7 @@ public final class ChildTestKit implements AutoCloseable {
             }
             return call.proceed();
         });
-        StandaloneChildRunner started = new StandaloneChildRunner(this.spec, (ChildProcess<?>) proxy.getProxy(),
-                child.getClass(), this.role, this.state, this.modules);
-        this.running = started;
-        // Wait for the exit reason, not only for run() to return: a stop before the
-        // reason is recorded would hide a failure.
-        started.end().thenRun(this.time::end);
-        started.start();
-        return this;
+        return StandaloneChildRunner.Bean.of((ChildProcess<?>) proxy.getProxy(), child.getClass());
     }
 
     @SuppressWarnings("unchecked")
@@ -207,8 +350,9 @@ public final class ChildTestKit implements AutoCloseable {
 
     /**
      * Advance the simulated clock. This method waits until the child sleeps, wakes it
-     * each time a sleep is due, and returns when the child sleeps again or has ended.
-     * Pass {@link Duration#ZERO} to only wait until the child sleeps or ends.
+     * each time a sleep is due, and returns when the child sleeps again or has ended. It
+     * also delivers each alarm and passivates an idle entity at the time when that is
+     * due. Pass {@link Duration#ZERO} to only wait until the child sleeps or ends.
      * @param duration the time to advance the clock by
      * @throws IllegalArgumentException if the duration is negative
      * @throws IllegalStateException if the child has not been started
@@ -219,21 +363,96 @@ public final class ChildTestKit implements AutoCloseable {
             throw new IllegalArgumentException("duration: " + duration + " (expected: not negative)");
         }
         StandaloneChildRunner started = running();
-        boolean resting = await(CompletableFuture.supplyAsync(() -> {
-            try {
-                return this.time.pass(duration, TIMEOUT);
-            }
-            catch (InterruptedException ex) {
-                throw new IllegalStateException(ex);
-            }
-        }, Thread::startVirtualThread));
+        boolean resting = await(() -> pass(started, duration));
         if (!resting) {
             throw new AssertionError("timed out waiting for the child to sleep or end:\n" + started.stack());
         }
     }
 
+    /** Advance the time in steps, each up to the next sleep or timer that is due. */
+    private boolean pass(StandaloneChildRunner child, Duration duration) throws InterruptedException {
+        Duration left = duration;
+        while (this.time.pass(Duration.ZERO, TIMEOUT)) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (child.runDueTimer()) {
+                continue;
+            }
+            if (left.isZero()) {
+                return true;
+            }
+            Duration step = this.time.untilWakeUp(left);
+            Instant timer = child.nextTimer();
+            Duration untilTimer = (timer != null) ? Duration.between(this.clock.instant(), timer) : step;
+            if (untilTimer.isPositive() && untilTimer.compareTo(step) < 0) {
+                step = untilTimer;
+            }
+            this.clock.advance(step);
+            if (!this.time.pass(step, TIMEOUT)) {
+                return false;
+            }
+            left = left.minus(step);
+        }
+        return false;
+    }
+
     /**
-     * Return the child's checkpoints and the state that it handed over in a move.
+     * Return whether the child has an instance. For an entity, that is the case between
+     * its activation and its passivation.
+     * @return {@code false} if the child is passivated, has never been activated or has
+     * ended
+     * @throws IllegalStateException if the child has not been started
+     */
+    public boolean isActive() {
+        return await(running()::isActive);
+    }
+
+    /**
+     * Passivate the entity now if it is active, and wait until its instance has ended.
+     * @throws IllegalStateException if the child has not been started or is not an entity
+     * @throws io.processhub.ChildStateException if its state cannot be saved
+     */
+    public void passivate() {
+        requireEntity();
+        StandaloneChildRunner started = running();
+        await(() -> {
+            started.passivate();
+            return true;
+        });
+    }
+
+    /**
+     * Delete the entity's state and alarm, as {@link ProcessHubOperations#deleteEntity}
+     * does.
+     * @throws IllegalStateException if the child has not been started or is not an entity
+     */
+    public void delete() {
+        requireEntity();
+        await(running().delete(ProcessHubOperations.DEFAULT_CALL_TIMEOUT));
+    }
+
+    /**
+     * Return the stored state, from which the next instance of the child would start.
+     * @return the state, or empty if none is stored
+     * @throws IllegalStateException if the child has not been started
+     */
+    public Optional<Object> savedState() {
+        return Optional.ofNullable(running().state());
+    }
+
+    /**
+     * Return the time of the stored alarm.
+     * @return the time, or empty if no alarm is set
+     * @throws IllegalStateException if the child has not been started
+     */
+    public Optional<Instant> alarm() {
+        return Optional.ofNullable(running().alarm());
+    }
+
+    /**
+     * Return the child's checkpoints, its saved states and the state that it handed over
+     * in a move.
      * @return the states, oldest first
      */
     public List<Object> states() {
@@ -261,6 +480,19 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public <T> T client(Class<T> api) {
         return running().client(api);
+    }
+
+    /**
+     * Return a client with options, such as an idempotency key. The client of an entity
+     * always throws declared exceptions as their own type.
+     * @param <T> the type of the interface
+     * @param api an interface that the child's class implements
+     * @param options the options for each call
+     * @return the client
+     * @throws IllegalStateException if the child has not been started
+     */
+    public <T> T client(Class<T> api, CallOptions options) {
+        return running().client(api, options);
     }
 
     /**
@@ -320,7 +552,22 @@ public final class ChildTestKit implements AutoCloseable {
         return await(running().end());
     }
 
-    private <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
+    /** Run a blocking step on another thread, so that it can time out. */
+    private boolean await(Callable<Boolean> step) {
+        FutureTask<Boolean> task = new FutureTask<>(step);
+        Thread.startVirtualThread(task);
+        try {
+            return await(task);
+        }
+        catch (CompletionException ex) {
+            throw (ex.getCause() instanceof RuntimeException failure) ? failure : ex;
+        }
+        finally {
+            task.cancel(true);
+        }
+    }
+
+    private <T extends @Nullable Object> T await(Future<T> answer) {
         try {
             return answer.get(TIMEOUT.multipliedBy(2).toNanos(), TimeUnit.NANOSECONDS);
         }

@@ -1,5 +1,6 @@
 package io.processhub.test;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,12 +20,18 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.internal.protocol.EntityKeys;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * Runs an application as a cluster of up to five members in one JVM. A test can kill
@@ -45,6 +52,8 @@ public final class ClusterTestKit implements AutoCloseable {
 
     private static final String MANAGEMENT_PORT = "management.server.port";
 
+    private static final String CLOCK = "processHubTestClock";
+
     private final Class<?>[] sources;
 
     private final Map<String, String> properties = new LinkedHashMap<>();
@@ -54,6 +63,8 @@ public final class ClusterTestKit implements AutoCloseable {
     private final UUID id = UUID.randomUUID();
 
     private volatile boolean closing;
+
+    private @Nullable Clock clock;
 
     private ClusterTestKit(Class<?>[] sources) {
         this.sources = sources;
@@ -83,6 +94,21 @@ public final class ClusterTestKit implements AutoCloseable {
      */
     public ClusterTestKit properties(String... properties) {
         this.properties.putAll(parse(properties));
+        return this;
+    }
+
+    /**
+     * Set the primary {@link Clock} bean of all members, usually to a {@link TestClock}.
+     * It drives alarms and idle timeouts, but not leases, heartbeats or call timeouts.
+     * @param clock the clock
+     * @return this cluster
+     * @throws IllegalStateException if members are running
+     */
+    public ClusterTestKit clock(Clock clock) {
+        if (!this.members.isEmpty()) {
+            throw new IllegalStateException("the cluster has members (expected: a call to clock() before start())");
+        }
+        this.clock = clock;
         return this;
     }
 
@@ -177,12 +203,24 @@ public final class ClusterTestKit implements AutoCloseable {
         context.addBeanFactoryPostProcessor((beans) -> IsolatedHazelcast.addTo(beans, cluster));
         context.getBeanFactory().registerSingleton("processHubCuttableNetwork", network);
         context.addBeanFactoryPostProcessor((beans) -> TestRows.isolateArbiter(beans, this.id, () -> this.closing));
+        if (this.clock != null) {
+            addClock(context, this.clock);
+        }
         if (context.getEnvironment().containsProperty(MANAGEMENT_PORT)) {
             // Use a random port, because all members share this machine.
             context.getEnvironment()
                 .getPropertySources()
                 .addFirst(new MapPropertySource("processhub-member", Map.of(MANAGEMENT_PORT, "0")));
         }
+    }
+
+    private static void addClock(ConfigurableApplicationContext context, Clock clock) {
+        ((BeanDefinitionRegistry) context.getBeanFactory()).registerBeanDefinition(CLOCK,
+                new RootBeanDefinition(Clock.class, () -> clock));
+        context
+            .addBeanFactoryPostProcessor((beans) -> Arrays.stream(beans.getBeanNamesForType(Clock.class, true, false))
+                .filter(beans::containsBeanDefinition)
+                .forEach((name) -> beans.getBeanDefinition(name).setPrimary(name.equals(CLOCK))));
     }
 
     private List<String> addresses() {
@@ -342,6 +380,41 @@ public final class ClusterTestKit implements AutoCloseable {
         return await("child '" + id + "' runs on exactly one member other than " + before)
             .until(() -> running(id), (found) -> found.size() == 1 && !found.contains(before))
             .getFirst();
+    }
+
+    /**
+     * Wait until an entity is active on exactly one member. This does not activate it.
+     * @param type the entity's class, or an interface that only its type implements
+     * @param id the ID of the entity
+     * @return the member on which the entity is active
+     * @throws IllegalArgumentException if no entity type matches, or several do
+     */
+    public TestMember awaitActive(Class<?> type, String id) {
+        return awaitRunning(childId(type, id));
+    }
+
+    /**
+     * Wait until an entity is not active on any member, and all members know that.
+     * @param type the entity's class, or an interface that only its type implements
+     * @param id the ID of the entity
+     * @throws IllegalArgumentException if no entity type matches, or several do
+     */
+    public void awaitPassivated(Class<?> type, String id) {
+        String child = childId(type, id);
+        await("entity '" + id + "' of " + type.getName() + " is passivated")
+            .until(() -> this.members.stream().allMatch((member) -> member.isFreeOf(child)));
+    }
+
+    private String childId(Class<?> type, String id) {
+        List<String> names = this.members.stream()
+            .flatMap((member) -> member.entityTypes(type).stream())
+            .distinct()
+            .toList();
+        if (names.size() != 1) {
+            throw new IllegalArgumentException("type: " + type.getName()
+                    + " (expected: the class or interface of exactly one entity type, but it matches " + names + ")");
+        }
+        return EntityKeys.of(names.getFirst(), id).value();
     }
 
     /**

@@ -70,6 +70,11 @@ final class ManualTime {
         return resting;
     }
 
+    /** Return the time until the next sleep ends, but at most the given limit. */
+    synchronized Duration untilWakeUp(Duration limit) {
+        return next(this.now.plus(limit)).map((until) -> until.minus(this.now)).orElse(limit);
+    }
+
     private Optional<Duration> next(Duration end) {
         return this.sleeping.values().stream().min(Duration::compareTo).filter((until) -> until.compareTo(end) <= 0);
     }

@@ -1,5 +1,7 @@
 package io.processhub.test;
 
+import java.util.List;
+
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.MemberId;
@@ -9,6 +11,7 @@ import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.type.ChildTypes;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -22,6 +25,8 @@ public final class TestMember {
     private final ProcessHubTemplate hub;
 
     private final LocalHub local;
+
+    private final ChildTypes types;
 
     private final PartitionToleranceStrategy partitionTolerance;
 
@@ -37,6 +42,7 @@ public final class TestMember {
             .findFirst()
             .orElseThrow();
         this.local = own.hub();
+        this.types = own.types();
         this.partitionTolerance = context.getBeansOfType(HubSettings.class)
             .values()
             .stream()
@@ -85,6 +91,15 @@ public final class TestMember {
             .map((row) -> row.claimOf(this.hub.localMember().id()))
             .filter((claim) -> claim.role() == Role.ACTIVE && claim.state() == Claim.State.RUNNING)
             .isPresent();
+    }
+
+    /** Return whether this member has neither an instance nor a record of a child. */
+    boolean isFreeOf(String id) {
+        return !this.local.alive().contains(ChildKey.of(id)) && this.hub.find(id).isEmpty();
+    }
+
+    List<String> entityTypes(Class<?> api) {
+        return this.types.entityTypes(api);
     }
 
     PartitionToleranceStrategy partitionTolerance() {

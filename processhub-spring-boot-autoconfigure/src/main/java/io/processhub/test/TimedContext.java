@@ -1,7 +1,9 @@
 package io.processhub.test;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
@@ -14,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The context of a child in a {@link ChildTestKit}, which sleeps on a simulated clock.
  *
  * @param real the context to delegate to
- * @param time the simulated clock
- * @param onCheckpoint receives each accepted checkpoint
+ * @param time the simulated clock, or {@code null} to sleep in real time
+ * @param onCheckpoint receives each accepted checkpoint or saved state
  */
-record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
+record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime time,
         Consumer<Object> onCheckpoint) implements ChildContext<@Nullable Object> {
 
     @Override
@@ -67,7 +69,38 @@ record TimedContext(ChildContext<@Nullable Object> real, ManualTime time,
     }
 
     @Override
+    public void save(Object state) {
+        this.real.save(state);
+        this.onCheckpoint.accept(state);
+    }
+
+    @Override
+    public void saveAndWait(Object state) {
+        this.real.saveAndWait(state);
+        this.onCheckpoint.accept(state);
+    }
+
+    @Override
+    public void setAlarm(Instant time) {
+        this.real.setAlarm(time);
+    }
+
+    @Override
+    public void cancelAlarm() {
+        this.real.cancelAlarm();
+    }
+
+    @Override
+    public Optional<Instant> alarm() {
+        return this.real.alarm();
+    }
+
+    @Override
     public void sleep(Duration duration) throws InterruptedException {
+        if (this.time == null) {
+            this.real.sleep(duration);
+            return;
+        }
         // Release the calls that are held back until the child first sleeps.
         this.real.sleep(Duration.ZERO);
         this.time.sleep(duration);

@@ -3,11 +3,13 @@ package io.processhub.internal.child;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.AlarmListener;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.state.StateJournal;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -41,6 +43,26 @@ final class AlarmTimer {
             this.queued = true;
             this.incarnation.submit("onAlarm", this::deliver).thenRun(() -> this.queued = false);
         }
+    }
+
+    /** Return when the alarm is next delivered, or null if none is set. */
+    @Nullable Instant next() {
+        Instant alarm = this.incarnation.claim().state().alarm();
+        return (alarm != null && alarm.isBefore(this.notBefore)) ? this.notBefore : alarm;
+    }
+
+    /**
+     * Deliver the alarm if it is due, in place of {@link #tick}, for a test kit.
+     * @return completes when the callback's changes are stored
+     */
+    CompletableFuture<Boolean> deliverNow() {
+        return this.incarnation.submit("onAlarm", (bean) -> {
+            deliver(bean);
+            ConfirmedWrites writes = this.incarnation.claim().state().writes();
+            if (writes != null) {
+                writes.confirm();
+            }
+        });
     }
 
     private void deliver(Object bean) {

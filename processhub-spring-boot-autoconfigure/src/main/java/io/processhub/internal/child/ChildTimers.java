@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.state.EntitySettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fires the alarms of a member's children, and passivates its idle and least recently
@@ -32,6 +33,14 @@ public final class ChildTimers implements Runnable {
 
     void addEntity(Incarnation incarnation, Passivation passivation) {
         this.entities.put(incarnation, passivation);
+    }
+
+    @Nullable AlarmTimer alarmOf(Incarnation incarnation) {
+        return this.alarms.get(incarnation);
+    }
+
+    @Nullable Passivation passivationOf(Incarnation incarnation) {
+        return this.entities.get(incarnation);
     }
 
     void remove(Incarnation incarnation) {

@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
@@ -79,6 +80,29 @@ final class Passivation {
         return true;
     }
 
+    /** Return when the entity becomes idle unless it is called. */
+    Instant idleAt() {
+        return Instant.ofEpochMilli(this.gate.lastUsedMillis() + this.idleTimeout.toMillis());
+    }
+
+    /**
+     * Attempt the passivation in place of {@link #request}, for a test kit.
+     * @return completes after the attempt; fails if the state cannot be written
+     */
+    CompletableFuture<Boolean> passivateNow() {
+        CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+        this.incarnation.submit("passivation", (_) -> {
+            try {
+                this.incarnation.claim().state().exportAndAwait();
+                completeIfUnused(this.gate.uses());
+            }
+            catch (RuntimeException ex) {
+                attempt.completeExceptionally(ex);
+            }
+        }).thenAccept(attempt::complete);
+        return attempt;
+    }
+
     private void passivate(long uses) {
         if (this.gate.uses() != uses) {
             return;
@@ -95,6 +119,10 @@ final class Passivation {
             }
             return;
         }
+        completeIfUnused(uses);
+    }
+
+    private void completeIfUnused(long uses) {
         if (this.incarnation.mailbox().closeIfAlone(() -> this.gate.uses() == uses)) {
             this.incarnation.complete();
         }
