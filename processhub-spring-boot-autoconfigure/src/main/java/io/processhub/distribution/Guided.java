@@ -56,7 +56,7 @@ public final class Guided implements DistributionStrategy {
         for (ChildSpec spec : specs) {
             String refusal = mapped ? refusal(spec, context)
                     : "the child is not mapped to any member; set member names with StartOptions.mapping or "
-                    + "ChildSpec.boundTo";
+                            + "ChildSpec.boundTo";
             if (refusal != null) {
                 refusals.put(spec.key(), refusal);
             }
@@ -72,7 +72,7 @@ public final class Guided implements DistributionStrategy {
         }
         if (named.size() != context.copies()) {
             return "the child is mapped to " + named + "; specify exactly one member per replica, " + context.copies()
-            + " in total";
+                    + " in total";
         }
         if (!here.containsAll(named)) {
             return "the child is mapped to " + named + ", which includes an unavailable member; choose from " + here;
@@ -80,9 +80,8 @@ public final class Guided implements DistributionStrategy {
         boolean admitted = context.members()
             .stream()
             .allMatch((member) -> !named.contains(member.name()) || spec.placement().admits(member));
-        return admitted ? null
-                : "the child is mapped to " + named + ", which includes a member without the required labels "
-                + spec.placement().labels();
+        return admitted ? null : "the child is mapped to " + named
+                + ", which includes a member without the required labels " + spec.placement().labels();
     }
 
 }

@@ -87,7 +87,7 @@ final class CuttableNetwork implements HazelcastMember.Starter, MemberSocketInte
         HazelcastInstance started = this.member;
         if (started == null) {
             throw new IllegalStateException("The application provides its own Hazelcast instance, so the test kit"
-            + " cannot kill or disconnect members. Remove that instance from the test's configuration.");
+                    + " cannot kill or disconnect members. Remove that instance from the test's configuration.");
         }
         return started;
     }

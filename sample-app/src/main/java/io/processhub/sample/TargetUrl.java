@@ -37,7 +37,7 @@ final class TargetUrl {
         if (uri.getRawUserInfo() != null || String.valueOf(uri.getRawAuthority()).contains("@")) {
             throw new IllegalArgumentException(
                     "url: contains credentials, which all users of this application could read."
-                    + " Remove the user name and password.");
+                            + " Remove the user name and password.");
         }
         if (!isCallable(uri)) {
             throw new IllegalArgumentException(
@@ -58,8 +58,9 @@ final class TargetUrl {
                         "url: " + ex.getReason() + " (expected: http://host/path, https://host/path or self:/path)",
                         ex);
             }
-            throw new IllegalArgumentException("url: illegal character '" + wrong + "' after " + at
-            + " characters. Encode it as " + encoded + ".", ex);
+            throw new IllegalArgumentException(
+                    "url: illegal character '" + wrong + "' after " + at + " characters. Encode it as " + encoded + ".",
+                    ex);
         }
     }
 

@@ -55,8 +55,9 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     private volatile @Nullable Throwable failure;
 
     /**
-     * The context that was passed to {@link #run}. It is always set when a {@link
-     * Pausable} method is called, because the hub holds calls back until the child runs.
+     * The context that was passed to {@link #run}. It is always set when a
+     * {@link Pausable} method is called, because the hub holds calls back until the child
+     * runs.
      */
     private volatile @Nullable ChildContext<Args> context;
 

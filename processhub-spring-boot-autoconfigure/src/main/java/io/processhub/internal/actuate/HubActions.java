@@ -190,7 +190,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         int seen = this.hub.hub().members().size();
         if (size > seen && !Boolean.parseBoolean(this.force)) {
             throw new IllegalArgumentException("members: " + size + " is more than the number of visible members ("
-            + seen + "), which may stop children on all members. Set force=true to override this check.");
+                    + seen + "), which may stop children on all members. Set force=true to override this check.");
         }
         this.hub.operations().resetClusterSize(size);
         return Map.of("members", size);

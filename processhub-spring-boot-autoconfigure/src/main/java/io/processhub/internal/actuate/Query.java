@@ -119,8 +119,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     }
 
     static IllegalArgumentException unknownMember(String name, String given, List<Member> members) {
-        return invalid(name, given,
-                "the address or boot ID of one of " + members.stream().map(Member::id).toList(),
+        return invalid(name, given, "the address or boot ID of one of " + members.stream().map(Member::id).toList(),
                 "; in a URL, write # as %23");
     }
 

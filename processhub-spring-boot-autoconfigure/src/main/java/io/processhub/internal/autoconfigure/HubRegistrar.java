@@ -83,10 +83,10 @@ public final class HubRegistrar implements BeanRegistrar {
     }
 
     /**
-     * Qualify the beans of each named hub with the hub's name, which a {@link
-     * BeanRegistrar} cannot do. The qualifier is set with {@code setQualifiedElement},
-     * because one that is set with {@code addQualifier} is lost in ahead-of-time
-     * processing.
+     * Qualify the beans of each named hub with the hub's name, which a
+     * {@link BeanRegistrar} cannot do. The qualifier is set with
+     * {@code setQualifiedElement}, because one that is set with {@code addQualifier} is
+     * lost in ahead-of-time processing.
      */
     static void qualify(ConfigurableListableBeanFactory beans, Environment environment) {
         for (String hub : HubNames.of(environment)) {

@@ -33,7 +33,7 @@ final class JoinConfigurer {
     private static final String PREFIX = "processhub.cluster";
 
     private static final String NEEDS_COMMONS = "This value requires Spring Cloud Commons, but there is no bean of type %s."
-    + " Add and enable Spring Cloud Commons, or choose another value.";
+            + " Add and enable Spring Cloud Commons, or choose another value.";
 
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
@@ -139,7 +139,7 @@ final class JoinConfigurer {
         if (mode == Mode.KUBERNETES && isLoopback(address)) {
             throw PropertyValidation.invalid(PREFIX + ".bind-address", address,
                     "Other pods cannot reach the loopback address " + address + ". Use this pod's IP address, or "
-                    + FIRST_NON_LOOPBACK + ".",
+                            + FIRST_NON_LOOPBACK + ".",
                     null);
         }
         return address;

@@ -126,8 +126,8 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        throw new SQLFeatureNotSupportedException("This DataSource supports only the user name and password that are "
-                + "configured for the pool");
+        throw new SQLFeatureNotSupportedException(
+                "This DataSource supports only the user name and password that are " + "configured for the pool");
     }
 
 }

@@ -262,9 +262,9 @@ final class CallLane {
     }
 
     /**
-     * Remove and return the sent calls if their target member has been down for {@link
-     * #LATE_RESPONSE_TIMEOUT}. The delay allows for responses that the member sent just
-     * before it left.
+     * Remove and return the sent calls if their target member has been down for
+     * {@link #LATE_RESPONSE_TIMEOUT}. The delay allows for responses that the member sent
+     * just before it left.
      */
     synchronized List<OutgoingCall> abandoned(Predicate<MemberId> here, long now) {
         if (this.sent.isEmpty() || this.sentTo == null || here.test(this.sentTo)) {

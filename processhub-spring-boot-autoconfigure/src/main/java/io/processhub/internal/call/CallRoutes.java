@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target member of a call from this member's view of the registry.
+ *
  * @param self this member
  * @param members supplies the current members
  * @param quorum whether this member has a quorum

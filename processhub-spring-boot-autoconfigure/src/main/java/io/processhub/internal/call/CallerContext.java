@@ -19,6 +19,7 @@ import org.springframework.util.ClassUtils;
  * the child's method. These are the MDC, values registered with Micrometer Context
  * Propagation and, optionally, the authentication. Strings are also sent to other
  * members. Other objects are available only within the caller's JVM.
+ *
  * @param observer the delegate
  * @param authenticates whether the caller's name and authorities are propagated
  * @param localObjects the propagated objects of each call from this JVM, kept until the

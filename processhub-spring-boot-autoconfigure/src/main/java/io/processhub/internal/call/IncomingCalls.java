@@ -75,6 +75,7 @@ public final class IncomingCalls {
     /**
      * Rejects the batches that a caller sent before it learned that some of its calls had
      * been returned. Those batches would otherwise overtake the returned calls.
+     *
      * @param round the highest {@link CallMessage.Calls#round()} to reject
      * @param since the {@link System#nanoTime()} at which the calls were returned
      */

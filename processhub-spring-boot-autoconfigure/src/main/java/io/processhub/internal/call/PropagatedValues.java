@@ -25,9 +25,9 @@ final class PropagatedValues {
 
     /**
      * The text that identifies the keys of Spring Security's accessors. Their values are
-     * not copied, because the security context holds credentials. {@link
-     * CallerAuthentication} propagates the caller's identity instead, for both local and
-     * remote calls.
+     * not copied, because the security context holds credentials.
+     * {@link CallerAuthentication} propagates the caller's identity instead, for both
+     * local and remote calls.
      */
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContext";
 

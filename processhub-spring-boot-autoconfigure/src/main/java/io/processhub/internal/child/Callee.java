@@ -57,6 +57,7 @@ final class Callee {
 
     /**
      * The operations on the bean's state that calls need.
+     *
      * @param gate delays each reply until the call's writes are confirmed
      * @param merge merges a serialized state into the bean's state
      * @param delete deletes the entity that the bean represents

@@ -14,6 +14,7 @@ import io.processhub.internal.type.ChildTypes;
 
 /**
  * The collaborators that all children on a member share. All of them are thread-safe.
+ *
  * @param hubId the ID of the hub
  * @param types creates the children's beans
  * @param lease determines until when children may run

@@ -184,8 +184,8 @@ public final class ChildState {
         }
         if (opened.epoch() != this.claim.epoch() || opened.startId() != this.claim.startId()) {
             onSuperseded(opened.epoch());
-            throw new ChildStateException(this.claim.key(), "the state is owned by another claim with epoch "
-                    + opened.epoch(), null);
+            throw new ChildStateException(this.claim.key(),
+                    "the state is owned by another claim with epoch " + opened.epoch(), null);
         }
         return opened;
     }
@@ -308,7 +308,8 @@ public final class ChildState {
     private ChildStateException unsupported(Class<?> contract) {
         return new ChildStateException(this.claim.key(),
                 "cannot be changed unless this instance is the only active replica and implements "
-                        + contract.getName(), null);
+                        + contract.getName(),
+                null);
     }
 
     /**

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the changes that a child has recorded in its {@link StateJournal}, and waits for
  * the store to confirm them.
  * <p>
- * This class is thread-safe. It guards the journal with the lock of the {@link
- * CheckpointWriter}, so that writes reach the store in the order of the changes.
+ * This class is thread-safe. It guards the journal with the lock of the
+ * {@link CheckpointWriter}, so that writes reach the store in the order of the changes.
  */
 final class ConfirmedWrites {
 

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * The probe is sent as a call to a reserved method, with its data in the call's context
  * entries. A member that runs an older version of ProcessHub rejects that method, so a
  * deadlock that involves such a member ends with a timeout.
+ *
  * @param hops the calls on the probe's path, starting with the call for which the probe
  * was sent
  */

@@ -141,8 +141,8 @@ public final class ExecutionMonitor implements Runnable {
     private void warn(Watch watch) {
         BlockedCode code = watch.describe();
         String next = (watch.restart == null) ? "The hub keeps waiting for it." : switch (this.settings.onBlocked()) {
-            case REPORT -> "The hub keeps waiting; processhub.calls.on-blocked can interrupt the call or restart the "
-                    + "child.";
+            case REPORT ->
+                "The hub keeps waiting; processhub.calls.on-blocked can interrupt the call or restart the " + "child.";
             case INTERRUPT -> "Interrupting the call (processhub.calls.on-blocked).";
             case RESTART -> "Interrupting the call and restarting the child (processhub.calls.on-blocked).";
         };

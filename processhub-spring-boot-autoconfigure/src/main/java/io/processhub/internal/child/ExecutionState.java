@@ -39,8 +39,8 @@ public final class ExecutionState {
     private volatile Thread thread;
 
     /**
-     * Starts a new main thread. Set only while the child has no main thread, see {@link
-     * #detach}.
+     * Starts a new main thread. Set only while the child has no main thread, see
+     * {@link #detach}.
      */
     private @Nullable Supplier<Thread> reattach;
 

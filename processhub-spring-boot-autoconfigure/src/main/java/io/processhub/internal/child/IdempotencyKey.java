@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotency key of a call, in the form in which it is sent with the call.
+ *
  * @param hash the first 128 bits of a SHA-256 hash over the method name and the
  * application's key
  * @param sentAt when the first attempt was sent, by the caller's clock

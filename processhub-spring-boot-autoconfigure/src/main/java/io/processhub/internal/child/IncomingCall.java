@@ -9,6 +9,7 @@ import io.processhub.MemberId;
 
 /**
  * A call that is queued or executing on the child's member.
+ *
  * @param round a number that the caller increases whenever accepted calls are returned to
  * it, so that the child's member can reject calls that would overtake them
  * @param deadline the {@link System#nanoTime()} at which the caller times out

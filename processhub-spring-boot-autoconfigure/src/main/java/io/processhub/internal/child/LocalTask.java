@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * An invocation of an event listener or scheduled method, queued in a child's mailbox
  * like a call. It has no caller, so it implements {@link CallReplies} itself. If the
  * child ends first, the task is dropped rather than delivered after the restart.
+ *
  * @param allowed whether the child has the active role
  * @param executed completes with {@code true} if the action was run, and otherwise with
  * {@code false}

@@ -80,7 +80,8 @@ final class StatefulBean {
                         "the checkpoint cannot be read as " + this.type.state().getTypeName() + ": "
                                 + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
                                 + "; the checkpoint is retained until the child's class can read it, beginsWithout "
-                                + "returns true, or the child is stopped and started again", ex);
+                                + "returns true, or the child is stopped and started again",
+                        ex);
             }
             log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}",
                     this.key, ex.getMessage());

@@ -13,9 +13,9 @@ import org.springframework.core.env.Environment;
 
 /**
  * Configuration for the application context that Spring Cloud LoadBalancer creates for
- * each service. If the service is this application itself, its {@link
- * ServiceInstanceListSupplier} is wrapped in a {@link ChildRoutingSupplier}. This also
- * applies to a custom supplier.
+ * each service. If the service is this application itself, its
+ * {@link ServiceInstanceListSupplier} is wrapped in a {@link ChildRoutingSupplier}. This
+ * also applies to a custom supplier.
  */
 @Configuration(proxyBeanMethods = false)
 public class ChildRoutingConfiguration {

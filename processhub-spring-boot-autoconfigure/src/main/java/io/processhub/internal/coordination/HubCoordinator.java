@@ -24,10 +24,11 @@ import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one member of a hub does next. The coordinator receives {@linkplain
- * CoordinatorInput inputs}, such as messages and requests, and returns {@linkplain Effect
- * effects}: actions for the caller to execute. It has no thread, clock or randomness of
- * its own, so the same inputs at the same times always produce the same effects.
+ * Decides what one member of a hub does next. The coordinator receives
+ * {@linkplain CoordinatorInput inputs}, such as messages and requests, and returns
+ * {@linkplain Effect effects}: actions for the caller to execute. It has no thread, clock
+ * or randomness of its own, so the same inputs at the same times always produce the same
+ * effects.
  * <p>
  * Unless a method states otherwise, it must be called by only one thread at a time.
  */

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Tracks start requests from this member that were reported as failed but may still take
  * effect. Such a request is either still in flight, or was executed without a response.
  * <p>
- * If the child appears in this member's copy of the registry within {@link
- * #GRACE_PERIOD}, it keeps running. If it appears after that, this member stops it. This
- * requires neither comparing clocks between members nor timely message delivery.
+ * If the child appears in this member's copy of the registry within
+ * {@link #GRACE_PERIOD}, it keeps running. If it appears after that, this member stops
+ * it. This requires neither comparing clocks between members nor timely message delivery.
  */
 final class LateStarts {
 

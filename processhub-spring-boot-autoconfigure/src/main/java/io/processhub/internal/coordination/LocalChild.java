@@ -330,8 +330,8 @@ final class LocalChild {
     }
 
     /**
-     * Hold back a child that may have crashed its previous member (see {@link
-     * Quarantine}). Called before the child has a thread.
+     * Hold back a child that may have crashed its previous member (see
+     * {@link Quarantine}). Called before the child has a thread.
      */
     void hold(boolean parked) {
         this.phase = parked ? ChildPhase.PARKED : ChildPhase.WAITING;

@@ -383,8 +383,8 @@ final class Quarantine {
     }
 
     /**
-     * Allow a suspect to start. {@link Reconciler} first writes the given {@link
-     * QuarantineMark} text to the registry, and then starts the child.
+     * Allow a suspect to start. {@link Reconciler} first writes the given
+     * {@link QuarantineMark} text to the registry, and then starts the child.
      */
     private void release(LocalChild child, @Nullable String mark) {
         child.release(mark);

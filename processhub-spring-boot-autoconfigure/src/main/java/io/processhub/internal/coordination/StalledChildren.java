@@ -184,11 +184,11 @@ final class StalledChildren {
         String reserved = (holder == null || holder.equals(this.member.self())) ? ""
                 : " The voters reserve " + keys.getFirst() + " for member " + holder + ".";
         this.member.warn(("Children have been stalled for more than %d s at step '%s', waiting for %s."
-                + " Affected children: %d %s%s.%s %s").formatted(
-                THRESHOLD.toSeconds(), step.id(), step.description(), keys.size(),
-                keys.subList(0, Math.min(keys.size(), MAX_NAMED)), (keys.size() > MAX_NAMED) ? " and more" : "",
-                reserved, (step == StallStep.START || step == StallStep.STOP) ? "Their stacks are logged separately."
-                        : "The hub keeps retrying."));
+                + " Affected children: %d %s%s.%s %s")
+            .formatted(THRESHOLD.toSeconds(), step.id(), step.description(), keys.size(),
+                    keys.subList(0, Math.min(keys.size(), MAX_NAMED)), (keys.size() > MAX_NAMED) ? " and more" : "",
+                    reserved, (step == StallStep.START || step == StallStep.STOP)
+                            ? "Their stacks are logged separately." : "The hub keeps retrying."));
     }
 
 }

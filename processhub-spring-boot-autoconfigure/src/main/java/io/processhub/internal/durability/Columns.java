@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 
 /**
  * The columns of a table whose rows have an epoch and a version.
+ *
  * @param table the table name
  * @param keys the primary key columns
  * @param types the SQL type of each column; the types have no length, because a cast to a

@@ -28,11 +28,11 @@ import io.processhub.internal.runtime.Arbiter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Arbiter} that stores the list of voters in a database, as one row ({@link
- * ArbiterRecord}) per hub. It keeps one connection open, so that an exhausted pool cannot
- * delay a response. Each change is a single compare-and-set statement on the record's
- * sequence number. An arbiter may be used from any thread, but by only one thread at a
- * time.
+ * An {@link Arbiter} that stores the list of voters in a database, as one row
+ * ({@link ArbiterRecord}) per hub. It keeps one connection open, so that an exhausted
+ * pool cannot delay a response. Each change is a single compare-and-set statement on the
+ * record's sequence number. An arbiter may be used from any thread, but by only one
+ * thread at a time.
  * <p>
  * The column {@code seen} holds two facts. It is positive once a voter has confirmed the
  * record. Its absolute value is the record's timeout in milliseconds, except that 0 and 1

@@ -1,10 +1,10 @@
 /**
  * JDBC support for persisting children and their state in the application's database, so
  * that they survive a restart of all members. The same database can serve as the arbiter
- * ({@link JdbcArbiter}). The stores that build on this package are {@link
- * io.processhub.durability.JdbcRegistryStore} and {@link
- * io.processhub.durability.JdbcStates}. Tables written by any released version remain
- * readable.
+ * ({@link JdbcArbiter}). The stores that build on this package are
+ * {@link io.processhub.durability.JdbcRegistryStore} and
+ * {@link io.processhub.durability.JdbcStates}. Tables written by any released version
+ * remain readable.
  * <p>
  * Design decisions:
  * <ul>

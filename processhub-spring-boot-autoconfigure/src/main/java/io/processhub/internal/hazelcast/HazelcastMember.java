@@ -78,7 +78,8 @@ public final class HazelcastMember {
                         + ". Cause: " + cause.getMessage() + ".",
                 "Use the same major and minor version of Hazelcast on all members. Spring Boot chooses the version unless"
                         + " the build overrides it, and changing the version requires a stop of all members. For "
-                        + "other causes, see the com.hazelcast log messages above.", cause);
+                        + "other causes, see the com.hazelcast log messages above.",
+                cause);
     }
 
     /**

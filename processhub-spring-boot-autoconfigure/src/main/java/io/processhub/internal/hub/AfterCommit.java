@@ -59,8 +59,8 @@ final class AfterCommit {
         }
 
         /**
-         * Run the work if the transaction has committed, and cancel it otherwise. {@link
-         * #afterCommit()} is not used, because Spring does not call it for
+         * Run the work if the transaction has committed, and cancel it otherwise.
+         * {@link #afterCommit()} is not used, because Spring does not call it for
          * synchronizations that other after-commit callbacks register.
          */
         @Override

@@ -117,8 +117,9 @@ final class Drain {
             log.info("Hub {}: Drained this member; {}", this.hubId, describePlacement());
         }
         else {
-            log.warn("Hub {}: Drained this member except for stuck children; {}. "
-                    + "The member cannot leave until these children have stopped: {}",
+            log.warn(
+                    "Hub {}: Drained this member except for stuck children; {}. "
+                            + "The member cannot leave until these children have stopped: {}",
                     this.hubId, describePlacement(), named(left));
         }
     }

@@ -105,8 +105,8 @@ final class HubRun {
     private final HubCoordinator coordinator;
 
     /**
-     * Whether the handover of the children has begun. Guarded by the lock of {@link
-     * HubLifecycle}.
+     * Whether the handover of the children has begun. Guarded by the lock of
+     * {@link HubLifecycle}.
      */
     private boolean handedOver;
 

@@ -78,10 +78,9 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
                 this.members.getAsInt(), this.timeout);
         this.alive.run();
         if (!await()) {
-            log.warn(
-                    "Only {} of {} members are connected after {}. Starting children without the others. If the "
-                            + "missing members are running, check that discovery also lists members that are not "
-                            + "ready yet.", this.members.getAsInt(), this.minMembers, this.timeout);
+            log.warn("Only {} of {} members are connected after {}. Starting children without the others. If the "
+                    + "missing members are running, check that discovery also lists members that are not "
+                    + "ready yet.", this.members.getAsInt(), this.minMembers, this.timeout);
         }
     }
 

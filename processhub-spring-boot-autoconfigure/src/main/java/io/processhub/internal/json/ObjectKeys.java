@@ -155,7 +155,7 @@ final class ObjectKeys extends SimpleModule {
             return (ofText != null) ? ofText.deserializeKey(key, context) : context.handleWeirdKey(
                     this.type.getRawClass(), key,
                     "the key's class has no constructor that accepts this string. Add a String constructor, or use "
-                    + "@JsonKey");
+                            + "@JsonKey");
         }
 
     }

@@ -144,9 +144,8 @@ public final class ValueJson {
         boolean isSmall = json.length() * MAX_BYTES_PER_CHAR <= this.maxSize;
         int size = isSmall ? 0 : json.getBytes(StandardCharsets.UTF_8).length;
         if (size > this.maxSize) {
-            throw new StreamConstraintsException(
-                    "the JSON is too large: " + size + " bytes (expected: at most " + this.maxSize
-                            + ", which is processhub.max-message-size)");
+            throw new StreamConstraintsException("the JSON is too large: " + size + " bytes (expected: at most "
+                    + this.maxSize + ", which is processhub.max-message-size)");
         }
         return json;
     }
@@ -358,9 +357,9 @@ public final class ValueJson {
             }
             return Modifier.isAbstract(type.getModifiers())
                     ? " is abstract and has no type information. Use a sealed interface or a concrete class,"
-                    + " or add @JsonTypeInfo and @JsonSubTypes"
+                            + " or add @JsonTypeInfo and @JsonSubTypes"
                     : " cannot be created from JSON. Use a record, or add a no-argument constructor, @JsonCreator"
-                    + " or @JsonDeserialize(builder = …). For a Lombok builder, add @Jacksonized";
+                            + " or @JsonDeserialize(builder = …). For a Lombok builder, add @Jacksonized";
         }
 
     }

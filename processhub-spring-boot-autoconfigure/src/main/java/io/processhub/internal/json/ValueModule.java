@@ -81,9 +81,9 @@ final class ValueModule extends SimpleModule {
     private static final class AnyNumber extends ValueDeserializer<Number> {
 
         /**
-         * Read a decimal as a {@code double} if that loses nothing, and as a {@link
-         * BigDecimal} otherwise. Trailing zeros count as data, so 1.50 stays a {@link
-         * BigDecimal}.
+         * Read a decimal as a {@code double} if that loses nothing, and as a
+         * {@link BigDecimal} otherwise. Trailing zeros count as data, so 1.50 stays a
+         * {@link BigDecimal}.
          */
         @Override
         @SuppressWarnings("BigDecimalEquals")

@@ -25,9 +25,9 @@ public sealed interface CallMessage extends Message {
      * @param replyTo the caller's node
      * @param batch the number of this message; negative if the calls address the replica
      * on the receiving member, whether it is active or a standby
-     * @param round a counter that increases whenever calls to the child are {@link
-     * Returned returned} unexecuted; calls that were sent with a lower value must not
-     * overtake the returned ones
+     * @param round a counter that increases whenever calls to the child are
+     * {@link Returned returned} unexecuted; calls that were sent with a lower value must
+     * not overtake the returned ones
      */
     record Calls(MemberId caller, String replyTo, ChildKey key, long batch, long round,
             List<Call> calls) implements CallMessage {

@@ -89,20 +89,21 @@ public sealed interface Effect {
     }
 
     /**
-     * Start an instance of a child under the given claim. Results in {@link
-     * CoordinatorInput.ChildUp}, and later in {@link CoordinatorInput.ChildExited}.
+     * Start an instance of a child under the given claim. Results in
+     * {@link CoordinatorInput.ChildUp}, and later in
+     * {@link CoordinatorInput.ChildExited}.
      *
-     * @param startId the ID of the request that started the child (see {@link
-     * io.processhub.ChildRecord#startId()})
+     * @param startId the ID of the request that started the child (see
+     * {@link io.processhub.ChildRecord#startId()})
      */
     record StartChild(ChildSpec spec, Claim claim, long startId) implements Effect {
     }
 
     /**
-     * Stop a child instance so that the child can move. Results in {@link
-     * CoordinatorInput.ChildExited} once its state is saved, or in {@link
-     * CoordinatorInput.MoveRejected} if it continues on this member. A {@link StopChild}
-     * for the same instance takes precedence.
+     * Stop a child instance so that the child can move. Results in
+     * {@link CoordinatorInput.ChildExited} once its state is saved, or in
+     * {@link CoordinatorInput.MoveRejected} if it continues on this member. A
+     * {@link StopChild} for the same instance takes precedence.
      *
      * @param handover whether to save the state for the child's next instance
      * @param forced whether to proceed even if the child wants to defer the move

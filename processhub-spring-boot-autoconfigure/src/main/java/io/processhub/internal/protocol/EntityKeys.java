@@ -8,10 +8,10 @@ import io.processhub.Json;
 import io.processhub.RestartPolicy;
 
 /**
- * Maps entities to children. An active entity is an ordinary child with the ID {@code
- * @entity/type/id}, and that child completes when the entity is passivated. The prefix
- * lets every node recognize the entity's registry record, even a node that does not have
- * the entity's class.
+ * Maps entities to children. An active entity is an ordinary child with the ID
+ * {@code @entity/type/id}, and that child completes when the entity is passivated. The
+ * prefix lets every node recognize the entity's registry record, even a node that does
+ * not have the entity's class.
  */
 public final class EntityKeys {
 

@@ -1,7 +1,7 @@
 /**
- * The types that all decision logic shares: the coordinator's inputs ({@link
- * CoordinatorInput}) and outputs ({@link Effect}), the messages between members, the
- * registry commands, and the state of the {@link LocalMember}. The package uses no
+ * The types that all decision logic shares: the coordinator's inputs
+ * ({@link CoordinatorInput}) and outputs ({@link Effect}), the messages between members,
+ * the registry commands, and the state of the {@link LocalMember}. The package uses no
  * threads, clock, randomness, Spring or Hazelcast. A registry record is changed only by a
  * {@link RegistryCommand}, each of which is a single compare-and-set.
  * <p>

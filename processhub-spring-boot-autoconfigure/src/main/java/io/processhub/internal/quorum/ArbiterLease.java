@@ -6,13 +6,13 @@ import java.time.Instant;
 /**
  * Tracks how long this member may vote without reaching the arbiter.
  * <p>
- * Another member may replace the voters once it has seen the {@link
- * io.processhub.internal.protocol.ArbiterRecord arbiter's record} stay unchanged for the
- * record's timeout (see {@link IdleRecordDetector}). This member's vote, and every lease
- * that the vote confirms, must expire before that can happen. The timeout is normally the
- * outage time. While an evicted member is expected back, a <em>short timeout</em> of
- * three lease durations applies instead, so that the evicted member can take over
- * quickly.
+ * Another member may replace the voters once it has seen the
+ * {@link io.processhub.internal.protocol.ArbiterRecord arbiter's record} stay unchanged
+ * for the record's timeout (see {@link IdleRecordDetector}). This member's vote, and
+ * every lease that the vote confirms, must expire before that can happen. The timeout is
+ * normally the outage time. While an evicted member is expected back, a <em>short
+ * timeout</em> of three lease durations applies instead, so that the evicted member can
+ * take over quickly.
  * <p>
  * All times are measured on this member's clock, from when a request was sent.
  */
@@ -38,8 +38,8 @@ final class ArbiterLease {
     private long lastRead = Long.MAX_VALUE;
 
     /**
-     * Until when this member may vote under a record whose number is above {@link
-     * #lastRead}. Such a record must have been written after that read.
+     * Until when this member may vote under a record whose number is above
+     * {@link #lastRead}. Such a record must have been written after that read.
      */
     private Instant endOfLater = Instant.MIN;
 

@@ -28,8 +28,8 @@ final class ArbiterVoting extends Voting {
     private final GrantReader grantReader;
 
     /**
-     * The {@link Term} in which this member was added as a voter. Remains {@link
-     * Term#NONE} until this member has read the grants.
+     * The {@link Term} in which this member was added as a voter. Remains
+     * {@link Term#NONE} until this member has read the grants.
      */
     private Term established = Term.NONE;
 

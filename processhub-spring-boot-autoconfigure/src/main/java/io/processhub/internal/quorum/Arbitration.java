@@ -21,12 +21,12 @@ import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the voter set through an arbiter outside the cluster. The {@link
- * ArbiterRecord} is replaced by a single compare-and-set. If two sides of a partition try
- * to evict each other, one therefore succeeds and the other loses its quorum. While all
- * voters can reach each other, they only occasionally <em>confirm</em> the record, which
- * updates its timestamp to show that they are alive. The arbiter may then be temporarily
- * unavailable.
+ * Maintains the voter set through an arbiter outside the cluster. The
+ * {@link ArbiterRecord} is replaced by a single compare-and-set. If two sides of a
+ * partition try to evict each other, one therefore succeeds and the other loses its
+ * quorum. While all voters can reach each other, they only occasionally <em>confirm</em>
+ * the record, which updates its timestamp to show that they are alive. The arbiter may
+ * then be temporarily unavailable.
  */
 final class Arbitration implements VoterSetManager {
 

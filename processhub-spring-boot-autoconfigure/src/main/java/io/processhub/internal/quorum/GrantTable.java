@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The grants that one voter has made. For each child, the table records the epoch and the
  * <em>holder</em>, which is the member for which the child is or was last reserved. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
- * to other members once it has been silent for longer than {@link
- * LeaseTimes#reservationTimeout()}, but never earlier.
+ * to other members once it has been silent for longer than
+ * {@link LeaseTimes#reservationTimeout()}, but never earlier.
  */
 public final class GrantTable {
 

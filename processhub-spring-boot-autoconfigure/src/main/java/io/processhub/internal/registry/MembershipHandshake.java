@@ -155,8 +155,8 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Determine again which member this one replaces in a rolling upgrade (see {@link
-     * Succession}). The result can change when another member starts to leave.
+     * Determine again which member this one replaces in a rolling upgrade (see
+     * {@link Succession}). The result can change when another member starts to leave.
      */
     private void updatePlace() {
         Member self = this.member.membership().self();

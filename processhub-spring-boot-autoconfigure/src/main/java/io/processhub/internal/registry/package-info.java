@@ -2,13 +2,13 @@
  * Maintains a member's copy of all registry records: its <em>view</em>, which every
  * lookup reads. This package sends commands to the Hazelcast map that stores the
  * registry, and keeps the views consistent even if updates are lost. The record of a
- * stopped child is kept for a while as a <em>tombstone</em>. Start reading at {@link
- * Registry}.
+ * stopped child is kept for a while as a <em>tombstone</em>. Start reading at
+ * {@link Registry}.
  * <p>
- * <b>Any member may change a record</b> with a {@link
- * io.processhub.internal.protocol.RegistryCommand}. The map executes the command on the
- * node that stores the record. It does not check the sender: each command states its own
- * preconditions.
+ * <b>Any member may change a record</b> with a
+ * {@link io.processhub.internal.protocol.RegistryCommand}. The map executes the command
+ * on the node that stores the record. It does not check the sender: each command states
+ * its own preconditions.
  * <ul>
  * <li>The member that executes a start, usually the owner, creates the record if there is
  * none or only a tombstone. A failed start is undone by specifying the ID of its
@@ -31,8 +31,8 @@
  * <ul>
  * <li>The member that writes to the map notifies the others, with one message per batch.
  * Map listeners would need one event per record and member, and some events are lost when
- * members crash. If the writer dies before it has notified the others, {@link
- * DigestComparison} finds the change.</li>
+ * members crash. If the writer dies before it has notified the others,
+ * {@link DigestComparison} finds the change.</li>
  * <li>The versions of a record are totally ordered by epoch, version number, removal and
  * claiming members. An older version never replaces a newer one, however it arrives.</li>
  * <li>A spec has its own revision number. Epochs determine which member may run a child,

@@ -34,8 +34,8 @@ public enum QuarantineMark {
                     + "and the cluster cannot afford to lose another. Restart the child to release it now."),
 
     /**
-     * The child is quarantined, because its member was lost while it was {@link
-     * #ON_TRIAL}.
+     * The child is quarantined, because its member was lost while it was
+     * {@link #ON_TRIAL}.
      */
     CONFIRMED("Quarantined: ",
             "several members in a row were lost right after starting this child, most recently %s. "

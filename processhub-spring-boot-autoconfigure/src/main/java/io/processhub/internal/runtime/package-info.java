@@ -1,6 +1,6 @@
 /**
- * The interfaces through which a hub uses the cluster and its storage, such as {@link
- * Cluster}, {@link RegistryMap} and {@link StateStore}. They are implemented with
+ * The interfaces through which a hub uses the cluster and its storage, such as
+ * {@link Cluster}, {@link RegistryMap} and {@link StateStore}. They are implemented with
  * Hazelcast and JDBC. The package also contains small utilities for time, threads and
  * logging that all packages share.
  * <p>

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * needs no permit, because such writes are rare and delaying them would also delay calls
  * to the child.
  * <p>
- * Only the writing thread acquires and releases a permit. Any thread may call {@link
- * #beginUrgent()}.
+ * Only the writing thread acquires and releases a permit. Any thread may call
+ * {@link #beginUrgent()}.
  */
 final class WritePermit {
 

@@ -34,8 +34,8 @@ public record ArgsJson(ValueJson json) {
             return encodeNothing(raw);
         }
         if (raw == Void.class) {
-            throw new ChildTypes.InvalidArgsException("the child type takes no arguments, but received "
-                    + ArgsError.shortened(args));
+            throw new ChildTypes.InvalidArgsException(
+                    "the child type takes no arguments, but received " + ArgsError.shortened(args));
         }
         boolean typed = raw.isInstance(args) && raw != Object.class;
         String json = (args instanceof Json text) ? text.text() : write(args, typed ? type : Object.class);
@@ -54,8 +54,8 @@ public record ArgsJson(ValueJson json) {
 
     private static Json encodeNothing(Class<?> type) {
         if (type.isRecord()) {
-            throw new ChildTypes.InvalidArgsException("no arguments were given (expected: " + ArgsError.expected(type)
-                    + ")");
+            throw new ChildTypes.InvalidArgsException(
+                    "no arguments were given (expected: " + ArgsError.expected(type) + ")");
         }
         return Json.NULL;
     }

@@ -144,9 +144,9 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /**
-         * Register the {@code @EventListener} methods of a class. Only Spring's {@link
-         * EventListenerMethodProcessor} can set up their conditions, so it is run against
-         * an application context that contains just this bean.
+         * Register the {@code @EventListener} methods of a class. Only Spring's
+         * {@link EventListenerMethodProcessor} can set up their conditions, so it is run
+         * against an application context that contains just this bean.
          */
         private void registerMethods(Class<?> type) {
             DefaultListableBeanFactory beans = new DefaultListableBeanFactory(context().getBeanFactory());
@@ -206,8 +206,8 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
     }
 
     /**
-     * Forwards events to the running children of a class that implements {@link
-     * ApplicationListener}.
+     * Forwards events to the running children of a class that implements
+     * {@link ApplicationListener}.
      */
     private record InterfaceListener(ChildBean child, Class<?> type) implements GenericApplicationListener {
 

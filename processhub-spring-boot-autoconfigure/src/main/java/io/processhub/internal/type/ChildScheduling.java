@@ -27,10 +27,10 @@ import org.springframework.util.ReflectionUtils;
  * Hides children from Spring's scheduler, which would start their {@link Scheduled}
  * methods as soon as the bean is created.
  * <p>
- * This post-processor must run directly before {@link
- * ScheduledAnnotationBeanPostProcessor}. It implements {@link
- * MergedBeanDefinitionPostProcessor} only for that reason: Spring runs post-processors of
- * that type after all others.
+ * This post-processor must run directly before
+ * {@link ScheduledAnnotationBeanPostProcessor}. It implements
+ * {@link MergedBeanDefinitionPostProcessor} only for that reason: Spring runs
+ * post-processors of that type after all others.
  */
 public final class ChildScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, Ordered {
 

@@ -137,9 +137,9 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     /**
-     * Return the type of a child's arguments. This is the type argument of {@link
-     * ChildProcess} or, if the child has no {@code run} method, of the {@link
-     * ChildContext} parameter of its constructor.
+     * Return the type of a child's arguments. This is the type argument of
+     * {@link ChildProcess} or, if the child has no {@code run} method, of the
+     * {@link ChildContext} parameter of its constructor.
      */
     static ResolvableType argsTypeOf(ResolvableType declared) {
         if (ChildProcess.class.isAssignableFrom(declared.toClass())) {

@@ -118,8 +118,8 @@ public interface ChildTypes {
     interface Instance {
 
         /**
-         * Return the bean as a {@link ChildProcess}. Call this method only if {@link
-         * #hasRun()} returns {@code true}.
+         * Return the bean as a {@link ChildProcess}. Call this method only if
+         * {@link #hasRun()} returns {@code true}.
          */
         ChildProcess<@Nullable Object> process();
 

@@ -271,10 +271,9 @@ public final class SpringChildTypes
             altered = customizer.customize(altered);
         }
         if (!altered.key().equals(spec.key()) || !altered.type().equals(spec.type())) {
-            throw new IllegalStateException(
-                    "A ChildSpecCustomizer changed child '" + spec.key() + "' of type '" + spec.type() + "' to '"
-                            + altered.key() + "' of type '" + altered.type()
-                            + "'. Return a spec with the same key and type.");
+            throw new IllegalStateException("A ChildSpecCustomizer changed child '" + spec.key() + "' of type '"
+                    + spec.type() + "' to '" + altered.key() + "' of type '" + altered.type()
+                    + "'. Return a spec with the same key and type.");
         }
         return altered;
     }

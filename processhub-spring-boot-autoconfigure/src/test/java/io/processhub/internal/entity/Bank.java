@@ -85,12 +85,13 @@ final class Bank implements AutoCloseable {
     private Process launch(int member) throws IOException {
         List<String> options = new ArrayList<>(this.options);
         options.add("-Dbank.port=" + commandPort(member));
-        options.add("-Dbank.members="
-                + IntStream.range(0, SIZE).mapToObj((i) -> "127.0.0.1:" + memberPort(i)).collect(Collectors.joining(",")));
-        List<String> settings = new ArrayList<>(List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
-                "processhub.cluster.name=" + this.cluster.name(), "processhub.cluster.port=" + memberPort(member),
-                "spring.datasource.url=" + this.postgres.url(), "processhub.durability.store=jdbc",
-                "processhub.durability.initialize-schema=always",
+        options.add("-Dbank.members=" + IntStream.range(0, SIZE)
+            .mapToObj((i) -> "127.0.0.1:" + memberPort(i))
+            .collect(Collectors.joining(",")));
+        List<String> settings = new ArrayList<>(List.of("spring.main.banner-mode=off",
+                "logging.level.io.processhub=info", "processhub.cluster.name=" + this.cluster.name(),
+                "processhub.cluster.port=" + memberPort(member), "spring.datasource.url=" + this.postgres.url(),
+                "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
                 "processhub.partition-tolerance.strategy=" + System.getProperty("bank.strategy", "majority-quorum"),
                 "processhub.partition-tolerance.majority-quorum.initial-cluster-size=3"));
         settings.addAll(this.properties);
@@ -169,11 +170,12 @@ final class Bank implements AutoCloseable {
 
     /** Start {@value #CALLERS} clients, each with its number. */
     CompletableFuture<Void> callers(BiConsumer<Client, Integer> caller) {
-        return CompletableFuture.allOf(IntStream.range(0, CALLERS).mapToObj((number) -> CompletableFuture.runAsync(() -> {
-            try (Client client = new Client(number % SIZE)) {
-                caller.accept(client, number);
-            }
-        }, Thread::startVirtualThread)).toArray(CompletableFuture[]::new));
+        return CompletableFuture
+            .allOf(IntStream.range(0, CALLERS).mapToObj((number) -> CompletableFuture.runAsync(() -> {
+                try (Client client = new Client(number % SIZE)) {
+                    caller.accept(client, number);
+                }
+            }, Thread::startVirtualThread)).toArray(CompletableFuture[]::new));
     }
 
     @Override
@@ -219,7 +221,8 @@ final class Bank implements AutoCloseable {
                     this.socket = new Socket(InetAddress.getLoopbackAddress(), commandPort(this.member));
                     this.socket.setTcpNoDelay(true);
                     this.socket.setSoTimeout(11_000);
-                    this.in = new BufferedReader(new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
+                    this.in = new BufferedReader(
+                            new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
                 }
                 this.socket.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
                 return this.in.readLine();

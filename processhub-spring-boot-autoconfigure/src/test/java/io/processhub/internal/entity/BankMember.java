@@ -144,7 +144,8 @@ final class BankMember {
             .web(WebApplicationType.NONE)
             .initializers(network::install)
             .run(arguments);
-        try (ServerSocket server = new ServerSocket(Integer.getInteger("bank.port"), 200, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server = new ServerSocket(Integer.getInteger("bank.port"), 200,
+                InetAddress.getLoopbackAddress())) {
             while (true) {
                 Socket socket = server.accept();
                 Thread.startVirtualThread(() -> serve(socket, context, network));
@@ -155,7 +156,8 @@ final class BankMember {
     private static void serve(Socket socket, ConfigurableApplicationContext context, NetworkSwitch network) {
         try (socket) {
             socket.setTcpNoDelay(true);
-            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            BufferedReader in = new BufferedReader(
+                    new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             PrintWriter out = new PrintWriter(socket.getOutputStream(), true, StandardCharsets.UTF_8);
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 try {
@@ -175,11 +177,13 @@ final class BankMember {
         ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
         switch (words[0]) {
             case "deposit" -> {
-                return text(hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
-                    .deposit(Long.parseLong(words[4])));
+                return text(
+                        hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
+                            .deposit(Long.parseLong(words[4])));
             }
             case "balance" -> {
-                return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
+                return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
+                    .balance());
             }
             case "members" -> {
                 return String.valueOf(hub.quorum().held() ? hub.members().size() : 0);

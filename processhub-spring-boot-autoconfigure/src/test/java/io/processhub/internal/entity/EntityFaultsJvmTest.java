@@ -83,7 +83,8 @@ class EntityFaultsJvmTest {
             this.bank.start();
             ledger.awaitProgress("a kill of all members");
         }
-        // A checkpoint is acknowledged while the database is down, and dies with its member.
+        // A checkpoint is acknowledged while the database is down, and dies with its
+        // member.
         Ledger control = new Ledger("checkpoint-wallet");
         this.bank.forEach(0, 3, (client, wallet) -> control.deposit(client, wallet, "before", 1));
         this.bank.postgres.kill();
@@ -107,7 +108,8 @@ class EntityFaultsJvmTest {
         // The oldest member polls for alarms.
         this.bank.kill(this.bank.oldest());
         eventually().until(() -> reminded() == ALARMS);
-        List<Long> late = this.bank.jdbc.queryForList("select min(late_millis) from reminded group by id order by 1", Long.class);
+        List<Long> late = this.bank.jdbc.queryForList("select min(late_millis) from reminded group by id order by 1",
+                Long.class);
         assertThat(late.getFirst()).isNotNegative();
         System.out.printf("%d alarms, %d deliveries; late by %d ms (median), %d ms (maximum)%n", ALARMS,
                 this.bank.jdbc.queryForList("select 1 from reminded").size(), late.get(ALARMS / 2), late.getLast());
@@ -156,8 +158,10 @@ class EntityFaultsJvmTest {
                 String expected = deposits.size() + " " + deposits.stream().mapToLong(Deposit::cents).sum();
                 String actual = client.call("balance " + this.type + " " + all.get(i).getKey());
                 List<Long> positions = deposits.stream().map(Deposit::position).sorted().toList();
-                if (!actual.equals(expected) || !positions.equals(LongStream.rangeClosed(1, deposits.size()).boxed().toList())) {
-                    wrong.add("wallet " + all.get(i).getKey() + ": " + actual + " instead of " + expected + ", " + positions);
+                if (!actual.equals(expected)
+                        || !positions.equals(LongStream.rangeClosed(1, deposits.size()).boxed().toList())) {
+                    wrong.add("wallet " + all.get(i).getKey() + ": " + actual + " instead of " + expected + ", "
+                            + positions);
                 }
             });
             return List.copyOf(wrong);

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Calls many entities once each, and compares the heap after a tenth of them with the heap
- * after all. The heap is measured at once, without waiting for tombstones to expire.
+ * Calls many entities once each, and compares the heap after a tenth of them with the
+ * heap after all. The heap is measured at once, without waiting for tombstones to expire.
  */
 @Tag("long")
 class EntityMemoryJvmTest {
@@ -24,15 +24,16 @@ class EntityMemoryJvmTest {
 
     @Test
     void passivatedEntitiesOccupyNoMemory() throws IOException {
-        try (Bank bank = new Bank("entity-memory", List.of("-Xmx512m", "-Xms512m", "-XX:TieredStopAtLevel=4"), "bank.idle=10m",
-                "processhub.max-active-entities=3000")) {
+        try (Bank bank = new Bank("entity-memory", List.of("-Xmx512m", "-Xms512m", "-XX:TieredStopAtLevel=4"),
+                "bank.idle=10m", "processhub.max-active-entities=3000")) {
             bank.start();
             List<Long> early = callAndMeasure(bank, 0, ENTITIES / 10);
             List<Long> late = early;
             for (int tenth = 1; tenth < 10; tenth++) {
                 late = callAndMeasure(bank, tenth * (ENTITIES / 10), (tenth + 1) * (ENTITIES / 10));
             }
-            assertThat(bank.jdbc.queryForObject("select count(*) from PROCESSHUB_ENTITY", Integer.class)).isEqualTo(ENTITIES);
+            assertThat(bank.jdbc.queryForObject("select count(*) from PROCESSHUB_ENTITY", Integer.class))
+                .isEqualTo(ENTITIES);
             assertThat(this.mostActive.get()).isLessThanOrEqualTo(10_000);
             for (int member = 0; member < Bank.SIZE; member++) {
                 assertThat(late.get(member)).isLessThanOrEqualTo(early.get(member) * 12 / 10);
@@ -45,12 +46,14 @@ class EntityMemoryJvmTest {
         bank.forEach(from, to, (client, i) -> {
             assertThat(client.call("deposit wallet " + i + " key 1")).isEqualTo("1 1");
             if (i % 1000 == 0) {
-                this.mostActive.accumulate(IntStream.range(0, Bank.SIZE).mapToLong((member) -> bank.ask(member, "active")).sum());
+                this.mostActive
+                    .accumulate(IntStream.range(0, Bank.SIZE).mapToLong((member) -> bank.ask(member, "active")).sum());
             }
         });
         long perSecond = (to - from) * 1_000_000_000L / (System.nanoTime() - begin);
         List<Long> heaps = IntStream.range(0, Bank.SIZE).mapToObj((member) -> bank.ask(member, "heap") >> 20).toList();
-        System.out.printf("%d entities, %d per second, at most %d active, heaps %s MB%n", to, perSecond, this.mostActive.get(), heaps);
+        System.out.printf("%d entities, %d per second, at most %d active, heaps %s MB%n", to, perSecond,
+                this.mostActive.get(), heaps);
         return heaps;
     }
 

@@ -229,9 +229,9 @@ class CheckpointClusterTest {
     void invalidCheckpointIsRejectedAndLastGoodOneIsRetained() throws Exception {
         TestMember member = join();
         TallyApi tally = startAndCheckpointOne(member, "a");
-        assertThat(tally.checkpointLarge(2_000_000)).matches(
-                "state of child 'a': the serialized state is too large: 20000\\d\\d bytes"
-                            + " \\(expected: at most 1048576, which is processhub.max-state-size\\)");
+        assertThat(tally.checkpointLarge(2_000_000))
+            .matches("state of child 'a': the serialized state is too large: 20000\\d\\d bytes"
+                    + " \\(expected: at most 1048576, which is processhub.max-state-size\\)");
         assertThat(tally.checkpointUnserializable()).startsWith("state of child 'a': " + Tally.Count.class.getName())
             .contains("cannot be serialized", "nobody may read this");
         failAll(member);

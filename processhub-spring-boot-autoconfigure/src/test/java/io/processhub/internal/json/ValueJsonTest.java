@@ -128,8 +128,8 @@ class ValueJsonTest {
     void errorExplainsWhyClassCannotBeInstantiated() {
         Map<Object, String> needs = Map.of(new Offered(new Offered(null)),
                 "Priced is abstract and has no type information. Use a sealed interface ",
-                new Built(new Built.Builder()), "Built cannot be created from JSON. Use a record, or ",
-                new Inner(), "Inner cannot be created without an enclosing instance. Make the class static");
+                new Built(new Built.Builder()), "Built cannot be created from JSON. Use a record, or ", new Inner(),
+                "Inner cannot be created without an enclosing instance. Make the class static");
         needs.forEach((value, message) -> assertThatExceptionOfType(JacksonException.class)
             .isThrownBy(() -> JSON.read(JSON.write(value, value.getClass()), value.getClass()))
             .withMessageContaining(message));

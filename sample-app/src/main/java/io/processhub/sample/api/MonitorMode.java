@@ -38,7 +38,7 @@ final class MonitorMode {
         }
         if (this.redundancy.copies(2) < 2 || this.redundancy.role(1) != Role.PASSIVE) {
             throw new InvalidInputException("mode: " + mode + " is not enabled. Omit the mode, or start all members"
-            + " with --spring.profiles.active=active-passive.");
+                    + " with --spring.profiles.active=active-passive.");
         }
     }
 

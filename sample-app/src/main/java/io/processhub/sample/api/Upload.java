@@ -19,8 +19,8 @@ final class Upload {
     static byte[] read(InputStream body) throws IOException {
         byte[] read = body.readNBytes(MAX_BYTES + 1);
         if (read.length > MAX_BYTES) {
-            throw Problems.tooLarge("body: more than " + MAX_BYTES / 1024 / 1024
-                    + " MB. Split it into several requests.");
+            throw Problems
+                .tooLarge("body: more than " + MAX_BYTES / 1024 / 1024 + " MB. Split it into several requests.");
         }
         return read;
     }

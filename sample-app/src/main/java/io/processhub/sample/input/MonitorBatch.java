@@ -63,11 +63,11 @@ public final class MonitorBatch {
         int columns = table.columns().size();
         if (fields.stream().skip(columns).anyMatch((field) -> !field.isEmpty())) {
             throw new InvalidInputException("the row that starts with '" + fields.getFirst() + "' has " + fields.size()
-            + " fields instead of " + columns + ". Quote any field that contains a separator.");
+                    + " fields instead of " + columns + ". Quote any field that contains a separator.");
         }
         if (fields.size() < COLUMNS.size()) {
             throw new InvalidInputException("the row that starts with '" + fields.getFirst() + "' has only "
-            + fields.size() + " of the " + columns + " fields " + String.join(",", table.columns()));
+                    + fields.size() + " of the " + columns + " fields " + String.join(",", table.columns()));
         }
         List<@Nullable String> tags = new ArrayList<>();
         Collections.addAll(tags, StringUtils.tokenizeToStringArray(table.field(row, "tags"), ",; "));

@@ -53,9 +53,8 @@ final class MonitorJson {
 
     private static MonitorRequest request(JsonNode node) {
         if (!node.isObject()) {
-            throw new InvalidInputException(
-                    MonitorRequest.shortened(node.toString()) + " is not a monitor (expected: an object with id, url "
-                            + "and interval)");
+            throw new InvalidInputException(MonitorRequest.shortened(node.toString())
+                    + " is not a monitor (expected: an object with id, url " + "and interval)");
         }
         for (String name : node.propertyNames()) {
             if (!NAMES.contains(name)) {

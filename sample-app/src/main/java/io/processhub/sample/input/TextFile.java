@@ -30,7 +30,7 @@ final class TextFile {
         catch (CharacterCodingException ex) {
             throw new InvalidInputException(
                     "file: not valid " + charset + ". Save the file as \"CSV UTF-8\", or specify its"
-                    + " encoding in the Content-Type header, such as text/csv; charset=windows-1252.");
+                            + " encoding in the Content-Type header, such as text/csv; charset=windows-1252.");
         }
     }
 

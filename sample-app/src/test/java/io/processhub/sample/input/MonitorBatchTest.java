@@ -105,11 +105,13 @@ class MonitorBatchTest {
                 c,http://a.example
                 d,http://a.example?x=1,2,1s
                 a,http://a.example,1s
-                """)).withMessage("""
-                line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
-                line 4: the row that starts with 'c' has only 2 of the 3 fields id,url,interval
-                line 5: the row that starts with 'd' has 4 fields instead of 3. Quote any field that contains a separator.
-                line 6: id: a is already used by line 2. Choose a unique id.""");
+                """))
+            .withMessage(
+                    """
+                            line 3: url: a.example (expected: http://host/path, https://host/path or self:/path)
+                            line 4: the row that starts with 'c' has only 2 of the 3 fields id,url,interval
+                            line 5: the row that starts with 'd' has 4 fields instead of 3. Quote any field that contains a separator.
+                            line 6: id: a is already used by line 2. Choose a unique id.""");
         String many = IntStream.range(0, 1000).mapToObj((i) -> "m" + i + ",x,1s\n").collect(Collectors.joining());
         assertThatExceptionOfType(InvalidInputException.class).isThrownBy(() -> csv(many))
             .withMessageContaining("line 21: url: x")

@@ -109,7 +109,7 @@ final class ArgsBinder {
                     (type == Void.class) ? "The child type takes no arguments."
                             : type.isInterface()
                                     ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind."
-                                    + " Use a record for the arguments, or start the child from code."
+                                            + " Use a record for the arguments, or start the child from code."
                                     : type.getSimpleName() + " has no such property.",
                     null);
         }

@@ -93,7 +93,7 @@ public final class HubPropertyNameValidator {
                 String hub = value.split(",")[0].strip();
                 throw PropertyValidation.invalid(list, value,
                         "A list of names does not define any hub. Set a property under the name of each hub, such as "
-                        + HubNames.HUBS + "." + hub + ".hub-id: " + hub,
+                                + HubNames.HUBS + "." + hub + ".hub-id: " + hub,
                         null);
             }
         }
@@ -148,8 +148,8 @@ public final class HubPropertyNameValidator {
      * allowed, because it declares a hub without settings.
      */
     private static @Nullable String hubValueError(@Nullable Object value) {
-        return (value == null || value.toString().isEmpty()) ? null
-                : "A hub cannot be set to the value '" + value + "'. Set properties under it instead, such as distribution.strategy.";
+        return (value == null || value.toString().isEmpty()) ? null : "A hub cannot be set to the value '" + value
+                + "'. Set properties under it instead, such as distribution.strategy.";
     }
 
     private @Nullable String reason(ConfigurationPropertyName name, @Nullable Object value) {
@@ -167,7 +167,7 @@ public final class HubPropertyNameValidator {
             }
             if (raw == ClusterProperties.class && !this.flat && !PER_HUB_CLUSTER_PROPERTIES.contains(element)) {
                 return "All hubs of an application share one Hazelcast member, so this property cannot be set for one hub."
-                + " Set processhub.cluster." + name.getElement(i, Form.ORIGINAL) + " instead.";
+                        + " Set processhub.cluster." + name.getElement(i, Form.ORIGINAL) + " instead.";
             }
             ResolvableType next = name.isNumericIndex(i) ? type.asCollection().getGeneric() : component(raw, element);
             if (next == null) {
@@ -225,7 +225,8 @@ public final class HubPropertyNameValidator {
 
     private static String unknown(Class<?> type, String element, List<String> places) {
         if (type == List.class) {
-            return "There is no setting '" + element + "' here. The parent property is a list, with a dash before each item.";
+            return "There is no setting '" + element
+                    + "' here. The parent property is a list, with a dash before each item.";
         }
         if (!type.isRecord()) {
             return "There is no such hub setting. The parent property takes a single value and has no nested properties.";

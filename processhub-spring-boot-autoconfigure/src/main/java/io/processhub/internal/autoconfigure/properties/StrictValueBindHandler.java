@@ -37,7 +37,7 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
     private static final String HIDDEN = "******";
 
     private static final String INVALID_SECRET_MESSAGE = "The secret would be misread because of its quotes, its encoding or its YAML type."
-    + " Use only ASCII characters, and put the secret in quotes only in a YAML file.";
+            + " Use only ASCII characters, and put the secret in quotes only in a YAML file.";
 
     private final boolean bindsChildArgs;
 

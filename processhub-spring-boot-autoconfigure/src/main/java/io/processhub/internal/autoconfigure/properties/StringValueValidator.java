@@ -46,7 +46,7 @@ final class StringValueValidator {
         String plain = AROUND.matcher(text).replaceAll("");
         if (QUOTED.matcher(plain).matches()) {
             throw new IllegalArgumentException("The quotes would become part of the value. Write "
-            + plain.substring(1, plain.length() - 1) + " without quotes.");
+                    + plain.substring(1, plain.length() - 1) + " without quotes.");
         }
         requireEncoding(plain);
         return plain;
@@ -61,7 +61,7 @@ final class StringValueValidator {
         Matcher comment = (free ? COMMENT_OF_TEXT : COMMENT).matcher(text);
         if (comment.find()) {
             throw new IllegalArgumentException("The trailing # comment would become part of the value. Write only "
-            + text.substring(0, comment.start()).strip() + ", and move the comment to a separate line.");
+                    + text.substring(0, comment.start()).strip() + ", and move the comment to a separate line.");
         }
     }
 
@@ -72,8 +72,8 @@ final class StringValueValidator {
     static void requireEncoding(String text) {
         String meant = decodeAsUtf8(text);
         if (meant != null) {
-            throw new IllegalArgumentException("'" + meant + "' was read in the wrong encoding. Write "
-            + escaped(meant) + " in a .properties file, or use a YAML file in UTF-8.");
+            throw new IllegalArgumentException("'" + meant + "' was read in the wrong encoding. Write " + escaped(meant)
+                    + " in a .properties file, or use a YAML file in UTF-8.");
         }
         if (text.contains("\uFFFD")) {
             throw new IllegalArgumentException("Some characters could not be decoded. Save the file in UTF-8.");

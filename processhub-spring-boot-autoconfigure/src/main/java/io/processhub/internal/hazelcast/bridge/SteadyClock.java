@@ -57,7 +57,7 @@ public class SteadyClock extends Clock.ClockImpl {
         if (!inUse.get()) {
             EscapingLogger.of(SteadyClock.class)
                 .info("Hazelcast was used before ProcessHub started, so Hazelcast follows the system time, and a jump of "
-                + "the system time can split the cluster. To prevent that, start the JVM with -D{}={}",
+                        + "the system time can split the cluster. To prevent that, start the JVM with -D{}={}",
                         ClockProperties.HAZELCAST_CLOCK_IMPL, PUBLIC_NAME);
         }
     }

@@ -14,8 +14,8 @@
  * installs the test kit's socket interceptor, which the Community edition would
  * ignore.</li>
  * <li>{@link MapOperations} and {@link StateBatch} run entry processors. The public API
- * does not wait for the backups of a batch, and with one or two CPUs it starts a
- * platform thread for each response.</li>
+ * does not wait for the backups of a batch, and with one or two CPUs it starts a platform
+ * thread for each response.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
  * <li>{@link HazelcastInternals} reads Hazelcast's version, parses addresses as Hazelcast
  * does, and recognizes partition threads. There is no public equivalent that works before

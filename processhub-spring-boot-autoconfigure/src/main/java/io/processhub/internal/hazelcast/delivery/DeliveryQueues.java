@@ -11,6 +11,7 @@ import io.processhub.internal.protocol.VotingMessage;
  * The two queues of messages for one Hazelcast member. Each queue preserves order. Voting
  * messages have their own queue, so that a lease cannot expire while its renewal waits
  * behind registry updates.
+ *
  * @param votes the queue for messages about leases and grants
  * @param others the queue for all other messages
  */

@@ -56,7 +56,7 @@ public final class HazelcastCluster implements Cluster {
         if (!MemberNode.isMember(hazelcast)) {
             throw new IllegalArgumentException(
                     "Hazelcast instance '" + hazelcast.getName() + "' is a " + hazelcast.getClass().getName()
-                    + ", not a cluster member. Create it with Hazelcast.newHazelcastInstance.");
+                            + ", not a cluster member. Create it with Hazelcast.newHazelcastInstance.");
         }
         this.hazelcast = hazelcast;
         this.hubId = hubId;

@@ -11,8 +11,8 @@ import io.processhub.internal.protocol.DurableRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry records to write to the database or delete from it when a {@link
- * RegistryBucket} is replaced with a new version.
+ * The registry records to write to the database or delete from it when a
+ * {@link RegistryBucket} is replaced with a new version.
  */
 final class BucketChange {
 
@@ -23,8 +23,8 @@ final class BucketChange {
     private final List<ChildRecord> deleted = new ArrayList<>(0);
 
     /**
-     * Compute the change by comparing two versions of a bucket. Use this if {@link
-     * RegistryBucket#change} does not know the change.
+     * Compute the change by comparing two versions of a bucket. Use this if
+     * {@link RegistryBucket#change} does not know the change.
      */
     static BucketChange between(RegistryBucket before, RegistryBucket after) {
         Map<ChildKey, ChildRecord> old = new HashMap<>();

@@ -79,14 +79,15 @@ final class TypeNumbers {
                 return null;
             }
             if (type == null || !family.isAssignableFrom(type)) {
-                throw new HazelcastSerializationException("Cannot read a " + family.getSimpleName() + ": type ID " + number
-                + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
-                + " Upgrade this member.");
+                throw new HazelcastSerializationException("Cannot read a " + family.getSimpleName() + ": type ID "
+                        + number
+                        + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
+                        + " Upgrade this member.");
             }
             return RecordFormat.of(type).read(in);
         }, () -> {
-            throw new HazelcastSerializationException("ProcessHub: " + family.getSimpleName()
-                    + " is missing from the serialized data");
+            throw new HazelcastSerializationException(
+                    "ProcessHub: " + family.getSimpleName() + " is missing from the serialized data");
         });
     }
 

@@ -70,8 +70,8 @@ final class ValueFormats {
         if (args instanceof Json json) {
             return json.text();
         }
-        throw new IllegalArgumentException(
-                "args: " + args.getClass().getName() + " cannot be sent to another member. Convert the arguments to JSON first.");
+        throw new IllegalArgumentException("args: " + args.getClass().getName()
+                + " cannot be sent to another member. Convert the arguments to JSON first.");
     }
 
     @SuppressWarnings("unchecked")
@@ -88,8 +88,7 @@ final class ValueFormats {
             case Class<?> family when family.isSealed() -> TypeNumbers.of(family);
             case ParameterizedType generic -> collection((Class<?>) generic.getRawType(),
                     Arrays.stream(generic.getActualTypeArguments()).map(ValueFormats::of).toList());
-            default -> throw new IllegalArgumentException(
-                    "The wire format does not support the type " + type);
+            default -> throw new IllegalArgumentException("The wire format does not support the type " + type);
         };
     }
 
@@ -98,9 +97,10 @@ final class ValueFormats {
         return new ValueFormat<Object>((out, value) -> out.octet(((Enum<?>) value).ordinal() + 1), (in) -> {
             int number = in.octet();
             if (number > constants.length) {
-                throw new HazelcastSerializationException("Cannot read the enum " + type.getSimpleName() + ": constant " + number
-                + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
-                + " Upgrade this member.");
+                throw new HazelcastSerializationException("Cannot read the enum " + type.getSimpleName() + ": constant "
+                        + number
+                        + " is unknown to this version of ProcessHub. A member with a newer version probably sent it."
+                        + " Upgrade this member.");
             }
             return (number == 0) ? null : constants[number - 1];
         }, () -> constants[0]);

@@ -52,8 +52,8 @@ public final class Wire {
     public static <T> T value(Class<T> type, byte[] bytes) {
         Object value = FORMATS.get(type).read(new WireInput(bytes));
         if (value == null) {
-            throw new HazelcastSerializationException("ProcessHub: " + type.getSimpleName()
-                    + " is missing from the serialized data");
+            throw new HazelcastSerializationException(
+                    "ProcessHub: " + type.getSimpleName() + " is missing from the serialized data");
         }
         return type.cast(value);
     }
@@ -68,8 +68,9 @@ public final class Wire {
     public static <T> T read(DataInput in, Class<T> type) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
-            throw new HazelcastSerializationException("Cannot read data in ProcessHub wire format " + format
-            + ", because this member uses format " + FORMAT + ". Run compatible versions of ProcessHub on all members.");
+            throw new HazelcastSerializationException(
+                    "Cannot read data in ProcessHub wire format " + format + ", because this member uses format "
+                            + FORMAT + ". Run compatible versions of ProcessHub on all members.");
         }
         return value(type, bytes(in, in.readInt()));
     }

@@ -72,9 +72,8 @@ final class WireInput {
     int size() {
         long size = count() - 1;
         if (size < -1 || size > this.end - this.position) {
-            throw new HazelcastSerializationException(
-                    "ProcessHub: the data is corrupt: a value declares size " + size + ", but "
-                            + (this.end - this.position) + " bytes remain");
+            throw new HazelcastSerializationException("ProcessHub: the data is corrupt: a value declares size " + size
+                    + ", but " + (this.end - this.position) + " bytes remain");
         }
         return (int) size;
     }

@@ -22,8 +22,8 @@ public enum WireType {
 
     public static WireType of(int id) {
         if (id < 1 || id > TYPES.length) {
-            throw new HazelcastSerializationException(
-                    "Cannot read an object: class ID " + id + " is unknown to this version of ProcessHub, which supports 1 to " + TYPES.length
+            throw new HazelcastSerializationException("Cannot read an object: class ID " + id
+                    + " is unknown to this version of ProcessHub, which supports 1 to " + TYPES.length
                     + ". A member with a newer version probably sent it. Upgrade this member.");
         }
         return TYPES[id - 1];
