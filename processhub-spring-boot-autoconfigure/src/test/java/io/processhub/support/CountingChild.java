@@ -19,27 +19,15 @@ final class CountingChild implements ChildProcess<@Nullable Object>, Handover<Lo
 
     private final CounterChecker counts;
 
-    private final Object place;
-
     private final TestChildTypes workers;
 
     private final CompletableFuture<ChildContext<?>> context = new CompletableFuture<>();
 
     private long count;
 
-    private CountingChild(CounterChecker counts, Object place, TestChildTypes workers) {
+    CountingChild(CounterChecker counts, TestChildTypes workers) {
         this.counts = counts;
-        this.place = place;
         this.workers = workers;
-    }
-
-    /**
-     * Return a member's child types, whose "counter" children report to the given
-     * checker.
-     */
-    static TestChildTypes workers(CounterChecker counts, Object place) {
-        TestChildTypes workers = new TestChildTypes();
-        return workers.withBean("counter", () -> new CountingChild(counts, place, workers));
     }
 
     @Override
@@ -49,7 +37,7 @@ final class CountingChild implements ChildProcess<@Nullable Object>, Handover<Lo
             if (child.key().hashCode() % 2 == 0) {
                 Thread.sleep(Long.MAX_VALUE);
             }
-            while (this.counts.checkActive(this.place, child)) {
+            while (this.counts.checkActive(this.workers, child)) {
                 child.sleep(PAUSE);
             }
         });
@@ -59,8 +47,8 @@ final class CountingChild implements ChildProcess<@Nullable Object>, Handover<Lo
     @Override
     public synchronized Object receive(String message) {
         ChildContext<?> child = this.context.join();
-        if (this.counts.checkActive(this.place, child)) {
-            this.counts.checkCount(this.place, child, this.count);
+        if (this.counts.checkActive(this.workers, child)) {
+            this.counts.checkCount(this.workers, child, this.count);
         }
         this.count++;
         child.checkpoint(this.count);

@@ -21,62 +21,49 @@ import io.processhub.RedundancyStrategy;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.support.TestHubs.TestMember;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A test cluster whose replicas all report to one {@link RoleRecorder}. */
-public final class ReplicaHubs implements AutoCloseable {
+public final class ReplicaHubs extends TestHubs {
 
     private final RedundancyStrategy redundancy;
-
-    private final TestHubs hubs;
 
     private final RoleRecorder record = new RoleRecorder();
 
     private final Map<TestMember, RoleRecorder.MemberToken> places = new HashMap<>();
 
     public ReplicaHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
+        super(redundancy, tolerance);
         this.redundancy = redundancy;
-        this.hubs = new TestHubs(redundancy, tolerance);
-    }
-
-    public void disableQuarantine() {
-        this.hubs.disableQuarantine();
     }
 
     public RoleRecorder record() {
         return this.record;
     }
 
-    public List<TestMember> members() {
-        return this.hubs.members();
-    }
-
     public void join(int count) throws InterruptedException {
         for (int i = 0; i < count; i++) {
             RoleRecorder.MemberToken place = new RoleRecorder.MemberToken();
-            this.places.put(this.hubs.join(() -> this.record.workers(place)), place);
+            this.places.put(join(() -> this.record.workers(place)), place);
         }
     }
 
+    @Override
     public void kill(TestMember member) {
         this.record.kill(Objects.requireNonNull(this.places.remove(member)));
-        this.hubs.kill(member);
-    }
-
-    public void leave(TestMember member) throws InterruptedException {
-        this.hubs.leave(member);
+        super.kill(member);
     }
 
     /**
      * Wait until the registry map's backups are complete, so that a kill loses no
      * records.
      */
+    @Override
     public void awaitBackups() {
-        this.hubs.awaitMembers(members().size());
-        this.hubs.awaitBackups();
+        awaitMembers(members().size());
+        super.awaitBackups();
     }
 
     public StartResult start(int children) throws Exception {
@@ -103,9 +90,9 @@ public final class ReplicaHubs implements AutoCloseable {
             Map<ChildKey, Set<MemberId>> due = new HashMap<>();
             owners().forEach((key, owning) -> due.put(key, ids(owning)));
             assertThat(due).hasSize(children);
-            Map<ChildKey, List<Claim>> claims = claims(members().getFirst());
+            Map<ChildKey, List<Claim>> claims = allClaims(members().getFirst());
             assertThat(holders(claims)).isEqualTo(due);
-            members().forEach((member) -> assertThat(claims(member)).isEqualTo(claims));
+            members().forEach((member) -> assertThat(allClaims(member)).isEqualTo(claims));
             members().forEach((member) -> assertRunsItsClaims(member, claims));
         });
     }
@@ -114,7 +101,7 @@ public final class ReplicaHubs implements AutoCloseable {
         return members.stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    private static Map<ChildKey, List<Claim>> claims(TestMember member) {
+    private static Map<ChildKey, List<Claim>> allClaims(TestMember member) {
         return member.template.children().stream().collect(Collectors.toMap(ChildRecord::key, ChildRecord::claims));
     }
 
@@ -132,11 +119,6 @@ public final class ReplicaHubs implements AutoCloseable {
         Map<ChildKey, String> running = new HashMap<>();
         member.workers.running().forEach((key, child) -> running.put(key, child.role() + " " + child.epoch()));
         assertThat(running).isEqualTo(held);
-    }
-
-    @Override
-    public void close() {
-        this.hubs.close();
     }
 
 }

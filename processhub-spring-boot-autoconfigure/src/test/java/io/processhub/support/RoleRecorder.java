@@ -96,8 +96,7 @@ public final class RoleRecorder {
      * Return a member's child types, whose "replica" children report to this recorder.
      */
     TestChildTypes workers(MemberToken place) {
-        TestChildTypes workers = new TestChildTypes();
-        return workers.withBean("replica", () -> new Replica(place, workers));
+        return new TestChildTypes().withBean("replica", (workers) -> new Replica(place, workers));
     }
 
     private void note(ChildContext<?> child, Replica replica) {

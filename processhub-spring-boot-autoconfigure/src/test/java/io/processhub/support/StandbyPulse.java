@@ -45,8 +45,7 @@ public final class StandbyPulse implements ChildProcess<@Nullable Object>, Hando
 
         /** Return a member's child types, with this class registered as "pulse". */
         public TestChildTypes workers() {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("pulse", () -> new StandbyPulse(workers, this));
+            return new TestChildTypes().withBean("pulse", (workers) -> new StandbyPulse(workers, this));
         }
 
     }

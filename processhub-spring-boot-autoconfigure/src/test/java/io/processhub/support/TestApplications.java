@@ -31,11 +31,7 @@ public final class TestApplications implements AutoCloseable {
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
     public ConfigurableApplicationContext start(Class<?> application, String... properties) {
-        String[] arguments = Stream.of(this.cluster.properties(properties))
-            .map((line) -> "--" + line)
-            .toArray(String[]::new);
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(application).web(WebApplicationType.NONE)
-            .run(arguments);
+        ConfigurableApplicationContext context = run(new SpringApplicationBuilder(application), this.cluster.properties(properties));
         this.contexts.add(context);
         return context;
     }

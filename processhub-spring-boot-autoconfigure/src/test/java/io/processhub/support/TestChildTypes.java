@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
@@ -26,7 +25,7 @@ public final class TestChildTypes implements ChildTypes {
 
     private final Map<String, ChildProcess<@Nullable Object>> types = new TreeMap<>();
 
-    private final Map<String, Supplier<ChildProcess<@Nullable Object>>> beans = new TreeMap<>();
+    private final Map<String, BeanFactory> beans = new TreeMap<>();
 
     private final Map<String, CompletableFuture<?>> slow = new TreeMap<>();
 
@@ -55,7 +54,7 @@ public final class TestChildTypes implements ChildTypes {
      * Register a type whose beans can be called. The beans must do their work inside
      * {@link #runTracked}.
      */
-    public TestChildTypes withBean(String type, Supplier<ChildProcess<@Nullable Object>> beans) {
+    public TestChildTypes withBean(String type, BeanFactory beans) {
         this.beans.put(type, beans);
         return with(type, (child) -> {
         });
@@ -77,6 +76,12 @@ public final class TestChildTypes implements ChildTypes {
     /** Interrupt all running children, which makes the sleeping ones fail. */
     public void failAll() {
         this.threads.values().forEach(Thread::interrupt);
+    }
+
+    public interface BeanFactory {
+
+        ChildProcess<@Nullable Object> create(TestChildTypes workers);
+
     }
 
     public interface Work {
@@ -150,8 +155,8 @@ public final class TestChildTypes implements ChildTypes {
             ready.get();
         }
         this.built.incrementAndGet();
-        Supplier<ChildProcess<@Nullable Object>> bean = this.beans.get(spec.type());
-        return new Bean(work, (bean != null) ? bean.get() : null);
+        BeanFactory bean = this.beans.get(spec.type());
+        return new Bean(work, (bean != null) ? bean.create(this) : null);
     }
 
     private final class Bean implements Instance, ChildProcess<@Nullable Object> {

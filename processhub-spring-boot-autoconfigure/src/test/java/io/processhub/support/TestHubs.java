@@ -1,12 +1,12 @@
 package io.processhub.support;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +43,8 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
@@ -59,13 +61,15 @@ import static org.awaitility.Awaitility.await;
  * A test cluster in this JVM. Each member of the hub has its own Hazelcast member on a
  * free loopback port.
  */
-public final class TestHubs implements AutoCloseable {
+public class TestHubs implements AutoCloseable {
 
-    private final HazelcastSettings hazelcast;
+    public static final int PORTS = 10;
+
+    private HazelcastSettings hazelcast;
 
     private HubSettings settings;
 
-    private final List<TestMember> members = new ArrayList<>();
+    private final List<TestMember> members = new CopyOnWriteArrayList<>();
 
     private boolean recordRegistryEvents;
 
@@ -117,17 +121,26 @@ public final class TestHubs implements AutoCloseable {
     public TestHubs(RestartPolicy restart, DistributionStrategy distribution, RedundancyStrategy redundancy,
             PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization,
             MigrationStrategy migration) {
-        this.settings = new HubSettings("test", distribution, redundancy, migration, synchronization,
-                partitionTolerance, LeaseSettings.DEFAULT, restart);
+        this(new HubSettings("test", distribution, redundancy, migration, synchronization, partitionTolerance,
+                LeaseSettings.DEFAULT, restart));
+    }
+
+    public TestHubs(HubSettings settings) {
+        this.settings = settings;
         this.hazelcast = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
-            .withPorts(FreePorts.first(8), 8);
+            .withPorts(FreePorts.first(PORTS), PORTS);
+    }
+
+    /** Share the cluster with any JVM that uses the same first port. */
+    public final void shareCluster(int port) {
+        this.hazelcast = this.hazelcast.withClusterName("shared-" + port).withPorts(port, PORTS);
     }
 
     /**
      * Disable the quarantine on members that join from now on, for tests that kill a
      * member every few seconds.
      */
-    void disableQuarantine() {
+    public final void disableQuarantine() {
         this.settings = this.settings.withCrashWindow(Duration.ZERO);
     }
 
@@ -138,7 +151,7 @@ public final class TestHubs implements AutoCloseable {
     }
 
     /** Set the arbiter of members that join from now on. */
-    public TestHubs arbitratedBy(Supplier<Arbiter> arbiter) {
+    public final TestHubs arbitratedBy(Supplier<Arbiter> arbiter) {
         this.arbiter = arbiter;
         return this;
     }
@@ -169,8 +182,20 @@ public final class TestHubs implements AutoCloseable {
 
     }
 
+    /** The parts of a member that a subclass can wrap or replace. */
+    record Parts(Cluster cluster, RegistryMap map, StateStore store, HubListener listener) {
+    }
+
+    Parts customize(Parts parts, MemberPause pause) {
+        return parts;
+    }
+
+    Config hazelcastConfig() {
+        return HazelcastConfigs.of(this.hazelcast);
+    }
+
     /** One member of the hub. */
-    public static final class TestMember {
+    public final class TestMember {
 
         public final HazelcastInstance instance;
 
@@ -184,15 +209,20 @@ public final class TestHubs implements AutoCloseable {
 
         public final MapQuorum guard;
 
-        TestMember(HazelcastInstance instance, TestChildTypes workers, HubSettings settings, MapQuorum guard,
-                StateSettings states, Arbiter arbiter, boolean rows) {
+        /** Has an effect only in {@link ChaosHubs}. */
+        public final MemberPause pause;
+
+        private TestMember(HazelcastInstance instance, TestChildTypes workers, MapQuorum guard) {
+            String id = TestHubs.this.settings.hubId();
             this.guard = guard;
             this.instance = instance;
             this.workers = workers;
-            this.hub = new LocalHub(settings, 1, Map.of(), Member.Application.UNKNOWN,
-                    new HazelcastCluster(instance, settings.hubId()),
-                    new HazelcastRegistryMap(instance, settings.hubId()), states, workers, guard, arbiter,
-                    new Listener(this.events, rows), ChildObserver.NONE, ExecutionSettings.DEFAULT);
+            this.pause = new MemberPause(id);
+            Parts parts = customize(new Parts(new HazelcastCluster(instance, id), new HazelcastRegistryMap(instance, id),
+                    new HazelcastStateStore(instance, id), new Listener(this.events, TestHubs.this.recordRegistryEvents)), this.pause);
+            this.hub = new LocalHub(TestHubs.this.settings, 1, Map.of(), Member.Application.UNKNOWN, parts.cluster(), parts.map(),
+                    TestHubs.this.states.apply(parts.store()), workers, guard, TestHubs.this.arbiter.get(), parts.listener(),
+                    ChildObserver.NONE, ExecutionSettings.DEFAULT);
             this.template = new ProcessHubTemplate(this.hub);
         }
 
@@ -205,9 +235,13 @@ public final class TestHubs implements AutoCloseable {
             this.instance.getLifecycleService().terminate();
         }
 
-        void leave(Duration timeout) throws InterruptedException {
-            this.hub.stop(timeout);
-            this.instance.shutdown();
+        void stopHub(Duration timeout) {
+            try {
+                this.hub.stop(timeout);
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
         }
 
     }
@@ -216,9 +250,14 @@ public final class TestHubs implements AutoCloseable {
         return join(TestChildTypes::new);
     }
 
+    /** Add a member that can run beans of the given type. */
+    public TestMember join(String type, TestChildTypes.BeanFactory beans) throws InterruptedException {
+        return join(() -> new TestChildTypes().withBean(type, beans));
+    }
+
     public TestMember join(Supplier<TestChildTypes> workers) throws InterruptedException {
         MapQuorum guard = new MapQuorum(0);
-        Config config = HazelcastConfigs.of(this.hazelcast);
+        Config config = hazelcastConfig();
         if (this.settings.partitionTolerance().quorum(1) > 0) {
             HazelcastConfigs.protect(config, this.settings.hubId(), guard);
         }
@@ -232,13 +271,15 @@ public final class TestHubs implements AutoCloseable {
 
     private TestMember join(HazelcastInstance instance, TestChildTypes workers, MapQuorum guard)
             throws InterruptedException {
-        StateStore store = new HazelcastStateStore(instance, this.settings.hubId());
-        TestMember member = new TestMember(instance, workers, this.settings, guard, this.states.apply(store),
-                this.arbiter.get(), this.recordRegistryEvents);
+        TestMember member = new TestMember(instance, workers, guard);
         member.hub.start();
         this.members.add(member);
-        awaitMembers(this.members.size());
+        awaitJoined();
         return member;
+    }
+
+    void awaitJoined() {
+        awaitMembers(this.members.size());
     }
 
     /** Start a Hazelcast member without a hub. */
@@ -282,7 +323,8 @@ public final class TestHubs implements AutoCloseable {
     /** Make a member leave, even if children remain on it after the timeout. */
     public void leave(TestMember member, Duration timeout) throws InterruptedException {
         this.members.remove(member);
-        member.leave(timeout);
+        member.hub.stop(timeout);
+        member.instance.shutdown();
     }
 
     /** Return the member that runs each child, and fail if a child runs twice. */
@@ -333,14 +375,7 @@ public final class TestHubs implements AutoCloseable {
     @Override
     public void close() {
         this.members.parallelStream().forEach(TestMember::kill);
-        for (TestMember member : this.members) {
-            try {
-                member.hub.stop(Duration.ofMillis(1));
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        this.members.forEach((member) -> member.stopHub(Duration.ofMillis(1)));
     }
 
 }

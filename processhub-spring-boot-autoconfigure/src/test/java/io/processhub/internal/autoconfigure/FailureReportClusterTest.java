@@ -3,7 +3,6 @@ package io.processhub.internal.autoconfigure;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
@@ -12,6 +11,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -190,10 +189,8 @@ class FailureReportClusterTest {
     }
 
     private static void run(List<Class<?>> sources, String... properties) {
-        String[] arguments = Stream.of(properties).map((line) -> "--" + line).toArray(String[]::new);
-        SpringApplicationBuilder application = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
-            .web(WebApplicationType.NONE);
-        assertThatException().isThrownBy(() -> application.run(arguments).close());
+        SpringApplicationBuilder application = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new));
+        assertThatException().isThrownBy(() -> TestApplications.run(application, properties).close());
     }
 
     @PlainApplication

@@ -1,7 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,12 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-import io.processhub.support.DeployedApplication;
 import io.processhub.support.DeploymentRecorder;
-import io.processhub.support.TestApplications;
-import io.processhub.support.TestCluster;
-import io.processhub.support.TestJvm;
-import org.junit.jupiter.api.AfterEach;
+import io.processhub.support.MemberJvms;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,46 +42,37 @@ class RollingDeploymentJvmTest {
             "processhub.children[0].args.step=2", "processhub.children[1].id=new", "processhub.children[1].type=report",
             "processhub.restart.max-restarts=20");
 
-    private final TestCluster cluster = new TestCluster();
+    @AutoClose
+    private final MemberJvms jvms;
+
+    private final DeploymentRecorder recorder;
 
     private final Deque<Process> members = new ArrayDeque<>();
 
-    private final DeploymentRecorder recorder = new DeploymentRecorder();
-
     private int count;
 
-    RollingDeploymentJvmTest() throws IOException {
+    RollingDeploymentJvmTest(@TempDir Path logs) throws IOException {
+        this.jvms = new MemberJvms(logs);
+        this.recorder = this.jvms.recorder;
     }
 
-    @AfterEach
-    void close() throws IOException {
-        this.members.forEach(Process::destroyForcibly);
-        this.recorder.close();
-    }
-
-    private String start(Path logs, List<String> version, String... more) throws IOException {
+    /** Start a member and wait until it is up. */
+    private void start(List<String> version, String... more) throws IOException {
         String name = "m" + ++this.count;
-        List<String> properties = new ArrayList<>(List.of(this.cluster.properties(more)));
+        List<String> properties = new ArrayList<>(List.of(more));
         properties.addAll(version);
-        properties.addAll(List.of("spring.main.web-application-type=none", "spring.application.name=shop",
-                "test.member=" + name, "test.witness=" + this.recorder.port(), "processhub.sources.interval=1s",
-                "processhub.sources.stop-unlisted=true", "processhub.migration.strategy=hot-swap",
-                "processhub.migration.hot-swap.handover=true"));
-        this.members.add(TestJvm.start(DeployedApplication.class, List.of("-Xshare:auto"), List.of(),
-                logs.resolve(name + ".log"), properties.stream().map((property) -> "--" + property).toList()));
-        return name;
-    }
-
-    private void awaitUp(String member) {
-        await().atMost(TestApplications.LONG).until(() -> this.recorder.isUp(member));
+        properties.addAll(List.of("processhub.sources.interval=1s", "processhub.sources.stop-unlisted=true",
+                "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true"));
+        this.members.add(this.jvms.start(name, List.of("-Xshare:auto"), Map.of(), properties.toArray(String[]::new)));
+        this.jvms.awaitUp(name);
     }
 
     /**
      * Replace both members. Each old member is terminated after its replacement is up.
      */
-    private void replaceAll(Path logs, List<String> version) throws Exception {
+    private void replaceAll(List<String> version) throws Exception {
         for (int i = 0; i < 2; i++) {
-            awaitUp(start(logs, version));
+            start(version);
             this.members.getFirst().destroy();
             assertThat(this.members.removeFirst().waitFor(30, TimeUnit.SECONDS)).isTrue();
         }
@@ -114,29 +101,21 @@ class RollingDeploymentJvmTest {
     }
 
     @Test
-    void childrenMoveOnceDuringUpgradeAndOnceDuringRollback(@TempDir Path logs) throws Exception {
-        try {
-            awaitUp(start(logs, FIRST));
-            awaitUp(start(logs, FIRST, "test.children=" + CHILDREN));
-            awaitVersion("1", Map.of("listed", 1, "dropped", 1));
-            this.recorder.takeMoves();
+    void childrenMoveOnceDuringUpgradeAndOnceDuringRollback() throws Exception {
+        start(FIRST);
+        start(FIRST, "test.children=" + CHILDREN);
+        awaitVersion("1", Map.of("listed", 1, "dropped", 1));
+        this.recorder.takeMoves();
 
-            replaceAll(logs, SECOND);
-            awaitVersion("2", Map.of("listed", 2, "new", 0));
-            assertThat(moves()).containsOnlyKeys(1);
+        replaceAll(SECOND);
+        awaitVersion("2", Map.of("listed", 2, "new", 0));
+        assertThat(moves()).containsOnlyKeys(1);
 
-            this.recorder.reset("dropped");
-            replaceAll(logs, FIRST);
-            awaitVersion("1", Map.of("listed", 1, "dropped", 1));
-            assertThat(moves()).containsOnlyKeys(1);
-            assertThat(this.recorder.violations()).isEmpty();
-        }
-        catch (Throwable ex) {
-            for (int i = 1; i <= this.count; i++) {
-                System.out.println("--- m" + i + "\n" + Files.readString(logs.resolve("m" + i + ".log")));
-            }
-            throw ex;
-        }
+        this.recorder.reset("dropped");
+        replaceAll(FIRST);
+        awaitVersion("1", Map.of("listed", 1, "dropped", 1));
+        assertThat(moves()).containsOnlyKeys(1);
+        assertThat(this.recorder.violations()).isEmpty();
     }
 
 }

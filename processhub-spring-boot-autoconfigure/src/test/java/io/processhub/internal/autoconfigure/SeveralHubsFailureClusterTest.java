@@ -2,12 +2,12 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.processhub.HookRegistry;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -106,14 +105,8 @@ class SeveralHubsFailureClusterTest {
     }
 
     private void fail(List<Class<?>> more, String... properties) {
-        List<Class<?>> sources = new ArrayList<>(List.of(Application.class));
-        sources.addAll(more);
-        String[] arguments = Stream.of(this.cluster.properties(properties))
-            .map((line) -> "--" + line)
-            .toArray(String[]::new);
-        SpringApplicationBuilder application = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
-            .web(WebApplicationType.NONE);
-        assertThatException().isThrownBy(() -> application.run(arguments).close());
+        SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class).sources(more.toArray(Class<?>[]::new));
+        assertThatException().isThrownBy(() -> TestApplications.run(application, this.cluster.properties(properties)).close());
     }
 
     @PlainApplication

@@ -57,7 +57,7 @@ class ActingClaimTest {
 
     private final MonotonicClock clock = new MonotonicClock();
 
-    private final ChildHost host = new ChildHost("test", this.workers.withBean("tally", this::newTally),
+    private final ChildHost host = new ChildHost("test", this.workers.withBean("tally", (_) -> newTally()),
             new LeaseDeadline(this.clock, false, Duration.ZERO), this.checkpoints, (calls) -> {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {

@@ -13,9 +13,6 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
-import com.hazelcast.test.HazelcastTestSupport;
-import com.hazelcast.test.SplitBrainTestSupport;
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
@@ -28,10 +25,12 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.support.MockNetwork;
 import io.processhub.test.FreePorts;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -50,14 +49,14 @@ class MapQuorumClusterTest {
     private final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
         .withPorts(FreePorts.first(3), 3);
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
+    @RegisterExtension
+    final MockNetwork network = new MockNetwork(2);
 
     private final List<HazelcastInstance> started = new ArrayList<>();
 
     @AfterEach
     void stop() {
         this.started.forEach((member) -> member.getLifecycleService().terminate());
-        this.factory.terminateAll();
     }
 
     @Test
@@ -122,17 +121,14 @@ class MapQuorumClusterTest {
 
     @Test
     void sideWithoutQuorumCannotWriteAndMergesAfterSplit() {
-        HazelcastInstance winner = this.factory.newHazelcastInstance(config(new MapQuorum(1)));
-        HazelcastInstance loser = this.factory.newHazelcastInstance(config(new MapQuorum(2)));
+        HazelcastInstance winner = this.network.start(config(new MapQuorum(1)));
+        HazelcastInstance loser = this.network.start(config(new MapQuorum(2)));
         awaitWrite(winner, "shared");
         awaitWrite(loser, "shared too");
-        SplitBrainTestSupport.blockCommunicationBetween(winner, loser);
-        HazelcastTestSupport.closeConnectionBetween(winner, loser);
-        await().atMost(SOON).until(() -> size(winner) == 1 && size(loser) == 1);
+        this.network.split(winner, loser);
         await().atMost(SOON).untilAsserted(() -> assertRejected(loser, "lost"));
         awaitWrite(winner, "won");
-        SplitBrainTestSupport.unblockCommunicationBetween(winner, loser);
-        await().atMost(SOON).until(() -> size(winner) == 2 && size(loser) == 2);
+        this.network.merge(winner, loser);
         awaitWrite(loser, "merged");
         await().atMost(SOON)
             .untilAsserted(() -> assertThat(keys(winner, loser)).containsExactlyInAnyOrder("shared", "shared too",
@@ -181,10 +177,6 @@ class MapQuorumClusterTest {
 
     private Config config(MapQuorum quorum) {
         return HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", quorum);
-    }
-
-    private static int size(HazelcastInstance member) {
-        return member.getCluster().getMembers().size();
     }
 
     private static void assertRejected(HazelcastInstance member, String key) {

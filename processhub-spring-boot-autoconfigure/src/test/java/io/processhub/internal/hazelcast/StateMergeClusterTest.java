@@ -9,8 +9,6 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import com.hazelcast.test.HazelcastTestSupport;
-import com.hazelcast.test.SplitBrainTestSupport;
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -19,9 +17,10 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore.Stamp;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.MockNetwork;
 import org.jspecify.annotations.NullUnmarked;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -36,27 +35,13 @@ class StateMergeClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
-
-    @AfterEach
-    void stop() {
-        this.factory.terminateAll();
-    }
+    @RegisterExtension
+    final MockNetwork network = new MockNetwork(2);
 
     private HazelcastInstance start(int quorum) {
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT);
-        return this.factory.newHazelcastInstance(
+        return this.network.start(
                 (quorum == 0) ? config : HazelcastConfigs.protect(config, "hub", new MapQuorum(quorum)));
-    }
-
-    private static void split(HazelcastInstance one, HazelcastInstance other) {
-        SplitBrainTestSupport.blockCommunicationBetween(one, other);
-        HazelcastTestSupport.closeConnectionBetween(one, other);
-        await().atMost(SOON).until(() -> size(one) == 1 && size(other) == 1);
-    }
-
-    private static int size(HazelcastInstance member) {
-        return member.getCluster().getMembers().size();
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
@@ -81,15 +66,14 @@ class StateMergeClusterTest {
             get(left.save(claim(key, 5), 1, bytes(1)));
         }
         HazelcastTestSupport.waitAllForSafeState(oldest, younger);
-        split(oldest, younger);
+        this.network.split(oldest, younger);
         get(left.open(claim("taken-over-left", 6)));
         get(right.save(claim("taken-over-left", 5), 9, bytes(9)));
         get(left.save(claim("taken-over-right", 5), 9, bytes(9)));
         get(right.save(claim("taken-over-right", 6), 2, bytes(2)));
         get(right.save(claim("written-right", 5), 3, bytes(3)));
         get(right.save(claim("new-right", 1), 4, bytes(4)));
-        SplitBrainTestSupport.unblockCommunicationBetween(oldest, younger);
-        await().atMost(SOON).until(() -> size(oldest) == 2 && size(younger) == 2);
+        this.network.merge(oldest, younger);
         // Partitions merge one at a time.
         await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
             assertThat(state(left, "new-right").bytes()).containsExactly(4);
@@ -115,7 +99,7 @@ class StateMergeClusterTest {
             .ignoreExceptions()
             .untilAsserted(
                     () -> assertThat(get(right.save(claim("child", 5), 1, bytes(1)))).isEqualTo(new Stamp(5, 1)));
-        split(winner, loser);
+        this.network.split(winner, loser);
         await().atMost(SOON)
             .untilAsserted(() -> assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> get(right.save(claim("child", 5), 2, bytes(2))))
@@ -125,8 +109,7 @@ class StateMergeClusterTest {
         await().atMost(SOON)
             .ignoreExceptions()
             .untilAsserted(() -> assertThat(get(left.open(claim("child", 6))).epoch()).isEqualTo(6));
-        SplitBrainTestSupport.unblockCommunicationBetween(winner, loser);
-        await().atMost(SOON).until(() -> size(winner) == 2 && size(loser) == 2);
+        this.network.merge(winner, loser);
         await().atMost(SOON)
             .ignoreExceptions()
             .untilAsserted(() -> assertThat(get(right.open(claim("child", 7))).epoch()).isEqualTo(7));

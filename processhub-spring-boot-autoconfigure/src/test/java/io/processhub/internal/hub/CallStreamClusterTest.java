@@ -21,7 +21,6 @@ import io.processhub.ChildSpec;
 import io.processhub.support.Ledger;
 import io.processhub.support.Ledger.Entry;
 import io.processhub.support.LongRun;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +47,7 @@ class CallStreamClusterTest {
     private final AtomicLong left = new AtomicLong(CALLS);
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("ledger", () -> new Ledger(workers, this.book));
-        });
+        return hubs.join("ledger", (workers) -> new Ledger(workers, this.book));
     }
 
     private void start(TestHubs hubs) throws Exception {

@@ -45,10 +45,7 @@ class CallsToReplicasClusterTest {
     private final Tally.Behavior behavior = new Tally.Behavior();
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, this.behavior));
-        });
+        return hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
     }
 
     @Test
@@ -126,10 +123,7 @@ class CallsToReplicasClusterTest {
         CompletableFuture<?> released = new CompletableFuture<>();
         try (TestHubs hubs = new TestHubs(standby, new Divergence())) {
             for (int i = 0; i < 3; i++) {
-                hubs.join(() -> {
-                    TestChildTypes workers = new TestChildTypes();
-                    return workers.withBean("standby", () -> new Standby(workers, waiting, released));
-                });
+                hubs.join("standby", (workers) -> new Standby(workers, waiting, released));
             }
             ProcessHubTemplate hub = hubs.members().getFirst().template;
             hub.start(ChildSpec.of("s", "standby", null)).get(30, TimeUnit.SECONDS).orThrow();

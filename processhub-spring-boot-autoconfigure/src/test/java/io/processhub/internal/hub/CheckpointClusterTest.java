@@ -56,10 +56,7 @@ class CheckpointClusterTest {
     }
 
     private TestMember join() throws InterruptedException {
-        return this.hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, this.behavior));
-        });
+        return this.hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
     }
 
     private static TallyApi start(TestMember member, String key) throws Exception {

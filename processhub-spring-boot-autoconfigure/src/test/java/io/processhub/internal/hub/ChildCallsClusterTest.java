@@ -51,14 +51,12 @@ class ChildCallsClusterTest {
     @BeforeAll
     static void twoMembersWithTwentyChildren() throws Exception {
         for (int i = 0; i < 2; i++) {
-            HUBS.join(() -> {
-                TestChildTypes workers = new TestChildTypes().slowToBuild("slow", READY).with("doomed", (child) -> {
-                    throw new IllegalStateException("never");
-                });
-                return workers.withBean("ledger", () -> new Ledger(workers, BOOK))
-                    .withBean("polite", () -> new Ledger.InterruptRestoring(workers, BOOK, POLITELY_CALLED))
-                    .withBean("parallel", () -> new Ledger.Parallel(workers, BOOK));
-            });
+            HUBS.join(() -> new TestChildTypes().slowToBuild("slow", READY).with("doomed", (child) -> {
+                throw new IllegalStateException("never");
+            })
+                .withBean("ledger", (workers) -> new Ledger(workers, BOOK))
+                .withBean("polite", (workers) -> new Ledger.InterruptRestoring(workers, BOOK, POLITELY_CALLED))
+                .withBean("parallel", (workers) -> new Ledger.Parallel(workers, BOOK)));
         }
         start(IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("k" + i, "ledger", null)).toList());
         HUBS.awaitRunning(20);

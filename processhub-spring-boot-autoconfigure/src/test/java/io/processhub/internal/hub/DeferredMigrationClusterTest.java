@@ -9,7 +9,6 @@ import io.processhub.MigrationStrategy;
 import io.processhub.ProcessHubEvent.MigrationDeferred;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -57,10 +56,7 @@ class DeferredMigrationClusterTest {
     }
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, this.behavior));
-        });
+        return hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
     }
 
     @Test

@@ -28,7 +28,6 @@ import io.processhub.migration.HotSwap;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterEach;
@@ -69,10 +68,7 @@ class HandoverClusterTest {
     }
 
     private TestMember join(Tally.Behavior habits) throws InterruptedException {
-        return this.hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, habits));
-        });
+        return this.hubs.join("tally", (workers) -> new Tally(workers, habits));
     }
 
     /** Start one member whose children have counted to different numbers. */

@@ -8,25 +8,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.test.HazelcastTestSupport;
-import com.hazelcast.test.SplitBrainTestSupport;
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.NoQuorumException;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.LongRun;
+import io.processhub.support.MockNetwork;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -39,19 +34,15 @@ class HealingClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(3);
-
-    @AfterEach
-    void stop() {
-        this.factory.terminateAll();
-    }
+    @RegisterExtension
+    final MockNetwork network = new MockNetwork(3);
 
     @Tag("long")
     @Test
     void underDivergenceBothSidesRunEveryChildAndHealingRemovesDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             for (int i = 0; i < 3; i++) {
-                hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
+                hubs.join(this.network.start(),
                         new TestChildTypes());
             }
             TestMember first = hubs.members().getFirst();
@@ -60,7 +51,7 @@ class HealingClusterTest {
 
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
-            others.forEach((member) -> cut(member, alone));
+            others.forEach((member) -> this.network.disconnect(member.instance, alone.instance));
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                 assertThat(alone.workers.running()).hasSize(CHILDREN);
                 assertThat(runningOn(others)).isEqualTo(CHILDREN);
@@ -69,7 +60,7 @@ class HealingClusterTest {
             first.template.startAll(children("others")).get().orThrow();
 
             others.forEach(
-                    (member) -> SplitBrainTestSupport.unblockCommunicationBetween(member.instance, alone.instance));
+                    (member) -> this.network.reconnect(member.instance, alone.instance));
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                 assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.hub.members()).hasSize(3));
                 assertThat(runningOn(hubs.members())).isEqualTo(3 * CHILDREN);
@@ -82,7 +73,7 @@ class HealingClusterTest {
     void underQuorumOnlyMajorityRunsChildrenAndMinorityRejoinsWithoutDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             for (int i = 0; i < 3; i++) {
-                hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
+                hubs.join(this.network.start(),
                         new TestChildTypes());
             }
             TestMember first = hubs.members().getFirst();
@@ -91,7 +82,7 @@ class HealingClusterTest {
             hubs.awaitRunning(CHILDREN);
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
-            others.forEach((member) -> cut(member, alone));
+            others.forEach((member) -> this.network.disconnect(member.instance, alone.instance));
             await().atMost(SOON).until(() -> alone.workers.running().isEmpty());
             assertThatExceptionOfType(NoQuorumException.class)
                 .isThrownBy(() -> alone.template.startAll(children("alone")));
@@ -100,7 +91,7 @@ class HealingClusterTest {
             await().atMost(SOON).until(() -> runningOn(others) == 2 * CHILDREN);
             Map<ChildKey, Claim> before = claims(first);
             others.forEach(
-                    (member) -> SplitBrainTestSupport.unblockCommunicationBetween(member.instance, alone.instance));
+                    (member) -> this.network.reconnect(member.instance, alone.instance));
             await().atMost(SOON)
                 .until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
             hubs.awaitRunning(2 * CHILDREN);
@@ -131,13 +122,6 @@ class HealingClusterTest {
 
     private static int runningOn(List<TestMember> members) {
         return new ArrayList<>(members).stream().mapToInt((member) -> member.workers.running().size()).sum();
-    }
-
-    private static void cut(TestMember one, TestMember other) {
-        HazelcastInstance left = one.instance;
-        HazelcastInstance right = other.instance;
-        SplitBrainTestSupport.blockCommunicationBetween(left, right);
-        HazelcastTestSupport.closeConnectionBetween(left, right);
     }
 
 }

@@ -13,7 +13,6 @@ import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
 import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -29,10 +28,7 @@ class HotSwapClusterTest {
     private final SequenceChecker witness = new SequenceChecker();
 
     private TestMember join(TestHubs hubs, Duration interval) throws InterruptedException {
-        return hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("pulse", () -> new Pulse(workers, this.witness, interval));
-        });
+        return hubs.join("pulse", (workers) -> new Pulse(workers, this.witness, interval));
     }
 
     private List<TestMember> start(TestHubs hubs, int members, int children, Duration interval) throws Exception {

@@ -141,10 +141,7 @@ class HubRestartClusterTest {
     void clientsAndStatesOutliveAStop() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             Tally.Behavior habits = new Tally.Behavior();
-            TestHubs.TestMember only = hubs.join(() -> {
-                TestChildTypes workers = new TestChildTypes();
-                return workers.withBean("tally", () -> new Tally(workers, habits));
-            });
+            TestHubs.TestMember only = hubs.join("tally", (workers) -> new Tally(workers, habits));
             only.template.start(ChildSpec.of("t", "tally", null)).get(60, TimeUnit.SECONDS).orThrow();
             TallyApi tally = only.template.client(TallyApi.class, "t");
             tally.count();

@@ -108,7 +108,7 @@ class LateCheckpointClusterTest {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false), new Singularity(),
                 new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
             TestMember member = hubs
-                .join(() -> new TestChildTypes().withBean("late", () -> new CheckpointOnStop(begun)));
+                .join("late", (_) -> new CheckpointOnStop(begun));
             TestMember other = hubs.join();
             await().atMost(SOON).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((one) -> one.hub)));
             member.template

@@ -8,23 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import com.hazelcast.test.HazelcastTestSupport;
-import com.hazelcast.test.SplitBrainTestSupport;
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.RestartPolicy;
 import io.processhub.distribution.LoadBalancer;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.support.MockNetwork;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -36,12 +32,8 @@ class MergedStateClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
-
-    @AfterEach
-    void stop() {
-        this.factory.terminateAll();
-    }
+    @RegisterExtension
+    final MockNetwork network = new MockNetwork(2);
 
     /** The child's state. */
     record Knowledge(Set<String> facts) {
@@ -108,9 +100,8 @@ class MergedStateClusterTest {
     }
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        TestChildTypes workers = new TestChildTypes();
-        return hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
-                workers.withBean("scholar", () -> new Scholar(workers)));
+        return hubs.join(this.network.start(),
+                new TestChildTypes().withBean("scholar", Scholar::new));
     }
 
     private static ScholarApi scholar(TestMember member, int number) {
@@ -135,14 +126,13 @@ class MergedStateClusterTest {
             left.template.startAll(specs).get(30, TimeUnit.SECONDS).orThrow();
             hubs.awaitRunning(CHILDREN);
             teachAll(left, "before");
-            SplitBrainTestSupport.blockCommunicationBetween(left.instance, right.instance);
-            HazelcastTestSupport.closeConnectionBetween(left.instance, right.instance);
+            this.network.disconnect(left.instance, right.instance);
             await().atMost(SOON)
                 .untilAsserted(() -> assertThat(hubs.members())
                     .allSatisfy((member) -> assertThat(member.workers.running()).hasSize(CHILDREN)));
             teachAll(left, "left");
             teachAll(right, "right");
-            SplitBrainTestSupport.unblockCommunicationBetween(left.instance, right.instance);
+            this.network.reconnect(left.instance, right.instance);
             await().atMost(SOON).until(() -> left.hub.members().size() == 2 && right.hub.members().size() == 2);
             hubs.awaitRunning(CHILDREN);
             assertAllKnown(left);

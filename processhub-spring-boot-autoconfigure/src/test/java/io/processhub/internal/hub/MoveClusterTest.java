@@ -16,7 +16,6 @@ import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
@@ -46,10 +45,7 @@ class MoveClusterTest {
     }
 
     private TestMember join() throws InterruptedException {
-        return this.hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, this.behavior));
-        });
+        return this.hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
     }
 
     private List<TestMember> three() throws Exception {

@@ -13,6 +13,7 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestHubs;
 import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +43,7 @@ class PausedJvmTest {
 
     @Test
     void allChildrenRespondAfterEachDoublePause(@TempDir Path directory) throws Exception {
-        int port = FreePorts.first(ChaosHubs.PORTS);
+        int port = FreePorts.first(TestHubs.PORTS);
         try (ChaosHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
             ProcessHubTemplate caller = hubs.join().template;
             hubs.join();
@@ -81,7 +82,9 @@ class PausedJvmTest {
     }
 
     private static ChaosHubs hubs(int port) {
-        return new ChaosHubs(new Singularity(), new MajorityQuorum(3, true), port);
+        ChaosHubs hubs = new ChaosHubs(new Singularity(), new MajorityQuorum(3, true));
+        hubs.shareCluster(port);
+        return hubs;
     }
 
     /**

@@ -10,8 +10,8 @@ import io.processhub.StartOptions;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
-import io.processhub.support.ChaosHubs.ChaosMember;
 import io.processhub.support.TestHubs;
+import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,8 +28,8 @@ class PausedMemberClusterTest {
     @Test
     void childrenRespondAgainAfterPause() throws Exception {
         try (ChaosHubs hubs = new ChaosHubs(new Singularity(), new MajorityQuorum(3, true))) {
-            ChaosMember caller = hubs.join();
-            ChaosMember held = hubs.join();
+            TestMember caller = hubs.join();
+            TestMember held = hubs.join();
             hubs.join();
             await().atMost(SOON)
                 .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));

@@ -112,10 +112,7 @@ class PolymorphicMessagesClusterTest {
     @BeforeAll
     static void twoMembersWithChildren() throws Exception {
         for (int i = 0; i < 2; i++) {
-            HUBS.join(() -> {
-                TestChildTypes workers = new TestChildTypes();
-                return workers.withBean("clerk", () -> new Clerk(workers));
-            });
+            HUBS.join("clerk", (workers) -> new Clerk(workers));
         }
         hub().startAll(IDS.stream().map((id) -> ChildSpec.of(id, "clerk", null)).toList())
             .get(30, TimeUnit.SECONDS)

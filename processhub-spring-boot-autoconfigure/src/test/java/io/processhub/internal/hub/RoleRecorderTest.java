@@ -55,7 +55,7 @@ class RoleRecorderTest {
     private final Queue<CoordinatorInput> signals = new ConcurrentLinkedQueue<>();
 
     private final ChildThreads supervisor = new ChildThreads(
-            new ChildHost("test", this.workers.withBean("replica", this::newReplica),
+            new ChildHost("test", this.workers.withBean("replica", (_) -> newReplica()),
                     new LeaseDeadline(new MonotonicClock(), false, Duration.ZERO),
                     new Checkpoints(new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000,
                             HandoverSettings.DEFAULT)),

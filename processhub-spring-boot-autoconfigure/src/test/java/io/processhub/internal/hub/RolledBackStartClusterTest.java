@@ -14,7 +14,7 @@ import io.processhub.StartResult;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
-import io.processhub.support.ChaosHubs.ChaosMember;
+import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,8 +30,8 @@ class RolledBackStartClusterTest {
     @Test
     void childrenStartedAfterRollbackAreRemovedAgain() throws Exception {
         try (ChaosHubs hubs = new ChaosHubs(new Singularity(), new Divergence())) {
-            ChaosMember caller = hubs.join();
-            ChaosMember busy = hubs.join();
+            TestMember caller = hubs.join();
+            TestMember busy = hubs.join();
             await().atMost(SOON).until(() -> caller.hub.members().size() == 2);
             CompletableFuture<Void> over = busy.pause.begin();
             StartResult result = caller.template

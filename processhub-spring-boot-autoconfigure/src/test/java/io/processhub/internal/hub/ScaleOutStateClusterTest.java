@@ -16,7 +16,6 @@ import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
-import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -34,10 +33,7 @@ class ScaleOutStateClusterTest {
     private final Tally.Behavior behavior = new Tally.Behavior();
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join(() -> {
-            TestChildTypes workers = new TestChildTypes();
-            return workers.withBean("tally", () -> new Tally(workers, this.behavior));
-        });
+        return hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
     }
 
     @Test

@@ -5,22 +5,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.StartOptions;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.LongRun;
+import io.processhub.support.MockNetwork;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -37,12 +35,8 @@ class ScalingClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(12);
-
-    @AfterEach
-    void stop() {
-        this.factory.terminateAll();
-    }
+    @RegisterExtension
+    final MockNetwork network = new MockNetwork(12);
 
     @Test
     void underDivergenceScalingToTwelveAndBackNeverReportsPartition() throws Exception {
@@ -113,7 +107,7 @@ class ScalingClusterTest {
 
     private void join(TestHubs hubs, int count) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            hubs.join(this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT)),
+            hubs.join(this.network.start(),
                     new TestChildTypes());
         }
     }

@@ -27,11 +27,11 @@ import io.processhub.partition.StaticQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
-import io.processhub.support.ChaosHubs.ChaosMember;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import io.processhub.support.TestHubs;
+import io.processhub.support.TestHubs.TestMember;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -125,16 +125,16 @@ class SoakClusterTest {
         customers.start(hubs.members().getFirst().template, CHILDREN, RECOVERY_TIMEOUT).join().orThrow();
     }
 
-    private ChaosMember any(ChaosHubs hubs) {
+    private TestMember any(ChaosHubs hubs) {
         return any(hubs, this.random);
     }
 
-    private static ChaosMember any(ChaosHubs hubs, Random random) {
-        List<ChaosMember> members = List.copyOf(hubs.members());
+    private static TestMember any(ChaosHubs hubs, Random random) {
+        List<TestMember> members = List.copyOf(hubs.members());
         return members.get(random.nextInt(members.size()));
     }
 
-    private ChaosMember note(String event, ChaosMember member) {
+    private TestMember note(String event, TestMember member) {
         log.info("{} of {}", event, member.id());
         this.events.merge(event, 1, Integer::sum);
         return member;
@@ -157,7 +157,7 @@ class SoakClusterTest {
     private void act(ChaosHubs hubs) throws InterruptedException {
         this.open.add(this.workload.startAndStop(any(hubs).template, this.random, 3));
         if (this.random.nextInt(6) < 4) {
-            ChaosMember member = note("pause", any(hubs));
+            TestMember member = note("pause", any(hubs));
             CompletableFuture<Void> over = pause(member, pauseMillis());
             int again = this.random.nextBoolean() ? pauseMillis() : 0;
             // Pause again shortly after the member has resumed.
@@ -172,7 +172,7 @@ class SoakClusterTest {
             hubs.kill(note("kill", any(hubs)));
         }
         else {
-            this.open.add(hubs.leave(note("leave", any(hubs))));
+            this.open.add(hubs.leaveAsync(note("leave", any(hubs))));
         }
     }
 
@@ -180,7 +180,7 @@ class SoakClusterTest {
         return 200 + this.random.nextInt(2000);
     }
 
-    private CompletableFuture<Void> pause(ChaosMember member, int millis) {
+    private CompletableFuture<Void> pause(TestMember member, int millis) {
         CompletableFuture<Void> over = member.pause.begin();
         this.clock.schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
         return over;
@@ -203,7 +203,7 @@ class SoakClusterTest {
     }
 
     private void assertInvariants(ChaosHubs hubs, RedundancyStrategy redundancy) {
-        List<ChaosMember> members = hubs.members();
+        List<TestMember> members = hubs.members();
         assertThat(TestHubs.haveAllVotes(members.stream().map((member) -> member.hub))).as("all members vote").isTrue();
         Map<ChildKey, ChildRecord> rows = new TreeMap<>();
         members.getFirst().template.children().forEach((row) -> rows.put(row.key(), row));

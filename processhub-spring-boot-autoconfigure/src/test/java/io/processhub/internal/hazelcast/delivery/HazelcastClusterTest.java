@@ -20,6 +20,7 @@ import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.support.HazelcastMembers;
+import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

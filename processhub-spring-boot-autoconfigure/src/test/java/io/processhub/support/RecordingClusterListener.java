@@ -1,4 +1,4 @@
-package io.processhub.internal.hazelcast.delivery;
+package io.processhub.support;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,21 +9,21 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
 /** A cluster listener that records its notifications. */
-class RecordingClusterListener implements Cluster.Listener {
+public class RecordingClusterListener implements Cluster.Listener {
 
     private final List<List<String>> changes = new CopyOnWriteArrayList<>();
 
-    volatile int protocol;
+    public volatile int protocol;
 
     private final List<String> selves = new CopyOnWriteArrayList<>();
 
-    final List<Message> undelivered = new CopyOnWriteArrayList<>();
+    public final List<Message> undelivered = new CopyOnWriteArrayList<>();
 
-    final List<String> absent = new CopyOnWriteArrayList<>();
+    public final List<String> absent = new CopyOnWriteArrayList<>();
 
-    final List<String> ends = new CopyOnWriteArrayList<>();
+    public final List<String> ends = new CopyOnWriteArrayList<>();
 
-    final List<Message> messages = Collections.synchronizedList(new ArrayList<>());
+    public final List<Message> messages = Collections.synchronizedList(new ArrayList<>());
 
     @Override
     public void nodesChanged(String self, List<String> nodes, int protocol) {
@@ -57,11 +57,11 @@ class RecordingClusterListener implements Cluster.Listener {
         this.ends.add(reason);
     }
 
-    String self() {
+    public String self() {
         return this.selves.getLast();
     }
 
-    List<String> nodes() {
+    public List<String> nodes() {
         return this.changes.getLast();
     }
 
