@@ -56,7 +56,9 @@ public final class ChaosHubs extends TestHubs {
         return config;
     }
 
-    /** Make the member pausable, and discard its events, which a long run would pile up. */
+    /**
+     * Make the member pausable, and discard its events, which a long run would pile up.
+     */
     @Override
     Parts customize(Parts parts, MemberPause pause) {
         return new Parts(pause.cluster(parts.cluster()), pause.map(parts.map()),

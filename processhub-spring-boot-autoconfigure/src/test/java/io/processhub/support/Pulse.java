@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.Handover;
+import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /** A test child that counts periodically and reports to a {@link SequenceChecker}. */
@@ -16,12 +17,28 @@ public final class Pulse implements ChildProcess<@Nullable Object>, Handover<Pul
 
     private final Duration interval;
 
+    private final Mode mode;
+
     private long count;
 
-    public Pulse(TestChildTypes workers, SequenceChecker witness, Duration interval) {
+    public Pulse(TestChildTypes workers, SequenceChecker witness, Duration interval, Mode mode) {
         this.workers = workers;
         this.witness = witness;
         this.interval = interval;
+        this.mode = mode;
+    }
+
+    public enum Mode {
+
+        /** The child has one instance, which also reports when it starts and stops. */
+        SINGLE,
+
+        /** Only the active replica counts. */
+        REPLICATED,
+
+        /** Only the active replica counts, and it checkpoints every number. */
+        REPLICATED_WITH_CHECKPOINTS
+
     }
 
     record Count(long value) {
@@ -29,6 +46,10 @@ public final class Pulse implements ChildProcess<@Nullable Object>, Handover<Pul
 
     @Override
     public void run(ChildContext<@Nullable Object> child) throws Exception {
+        if (this.mode != Mode.SINGLE) {
+            this.workers.runTracked(child, () -> beat(child));
+            return;
+        }
         this.witness.begins(child.key());
         try {
             this.workers.runTracked(child, () -> beat(child));
@@ -40,7 +61,12 @@ public final class Pulse implements ChildProcess<@Nullable Object>, Handover<Pul
 
     private void beat(ChildContext<@Nullable Object> child) throws InterruptedException {
         while (child.isActive()) {
-            this.witness.record(child.key(), child.epoch(), ++this.count);
+            if (this.mode == Mode.SINGLE || child.role() == Role.ACTIVE) {
+                this.witness.record(child.key(), child.epoch(), ++this.count);
+                if (this.mode == Mode.REPLICATED_WITH_CHECKPOINTS) {
+                    child.checkpoint(exportState());
+                }
+            }
             child.sleep(this.interval);
         }
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 
@@ -53,6 +54,13 @@ public final class SequenceChecker {
     /** Return the number of children that have reached the given count. */
     public long childrenThatReached(long least) {
         return this.last.values().stream().filter((beat) -> beat.count() >= least).count();
+    }
+
+    /** Return the latest count of each child. */
+    public Map<ChildKey, Long> counts() {
+        return this.last.entrySet()
+            .stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, (last) -> last.getValue().count()));
     }
 
     public List<String> violations() {

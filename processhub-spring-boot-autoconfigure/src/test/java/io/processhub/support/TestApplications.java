@@ -31,7 +31,8 @@ public final class TestApplications implements AutoCloseable {
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
 
     public ConfigurableApplicationContext start(Class<?> application, String... properties) {
-        ConfigurableApplicationContext context = run(new SpringApplicationBuilder(application), this.cluster.properties(properties));
+        ConfigurableApplicationContext context = run(new SpringApplicationBuilder(application),
+                this.cluster.properties(properties));
         this.contexts.add(context);
         return context;
     }

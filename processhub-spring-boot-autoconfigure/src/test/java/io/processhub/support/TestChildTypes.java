@@ -159,6 +159,13 @@ public final class TestChildTypes implements ChildTypes {
         return new Bean(work, (bean != null) ? bean.create(this) : null);
     }
 
+    /** Wrap a bean for tests that drive its state without a hub. */
+    @SuppressWarnings("unchecked")
+    public static Instance instanceOf(ChildProcess<?> bean) {
+        ChildProcess<@Nullable Object> process = (ChildProcess<@Nullable Object>) bean;
+        return new TestChildTypes().new Bean(process, process);
+    }
+
     private final class Bean implements Instance, ChildProcess<@Nullable Object> {
 
         private final ChildProcess<@Nullable Object> work;

@@ -1,9 +1,11 @@
 package io.processhub.support;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -16,7 +18,8 @@ public class TrackedChild implements ChildProcess<TrackedChild.Args> {
     /** The number of running instances, by test scope and child ID. */
     private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
 
-    private static final Set<String> DUPLICATES = ConcurrentHashMap.newKeySet();
+    /** The peak number of concurrent instances, by test scope and child ID. */
+    private static final Map<String, Integer> PEAKS = new ConcurrentHashMap<>();
 
     /**
      * The child's arguments.
@@ -40,16 +43,19 @@ public class TrackedChild implements ChildProcess<TrackedChild.Args> {
 
     /** Return the children that have ever had two concurrent instances. */
     public static Set<String> duplicates() {
-        return DUPLICATES;
+        return PEAKS.keySet().stream().filter((name) -> PEAKS.getOrDefault(name, 0) > 1).collect(Collectors.toSet());
+    }
+
+    /** Return the peak number of concurrent instances of each child that has ever run. */
+    public static List<Integer> peaks(String scope) {
+        return PEAKS.keySet().stream().filter((name) -> name.startsWith(scope + "/")).map(PEAKS::get).toList();
     }
 
     @Override
     public void run(ChildContext<Args> child) throws InterruptedException {
         String name = child.args().scope() + "/" + child.key();
         AtomicInteger count = RUNNING.computeIfAbsent(name, (key) -> new AtomicInteger());
-        if (count.incrementAndGet() > 1) {
-            DUPLICATES.add(name);
-        }
+        PEAKS.merge(name, count.incrementAndGet(), Math::max);
         try {
             while (child.isActive()) {
                 child.sleep(java.time.Duration.ofHours(1));

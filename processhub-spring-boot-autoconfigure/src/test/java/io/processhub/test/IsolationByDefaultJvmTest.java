@@ -15,6 +15,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ class IsolationByDefaultJvmTest {
         Process live = TestJvm.start(LiveApplication.class, List.of(), List.of(), log,
                 List.of("--spring.application.name=" + NAME, "--spring.main.web-application-type=none",
                         "--spring.main.banner-mode=off", "--processhub.children[0].id=live",
-                        "--processhub.children[0].type=guest"));
+                        "--processhub.children[0].type=idle"));
         try {
             awaitResponse(live, log, "before: 1 member, [live]");
             ProcessHubTemplate one = hub(Plain.class);

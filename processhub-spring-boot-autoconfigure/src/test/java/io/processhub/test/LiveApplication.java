@@ -5,6 +5,7 @@ import java.util.Scanner;
 
 import io.processhub.ChildRecord;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.SleepingChild;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;

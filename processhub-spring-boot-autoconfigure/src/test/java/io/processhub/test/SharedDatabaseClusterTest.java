@@ -13,6 +13,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.durability.Notes;
 import io.processhub.internal.durability.Notes.NoteApi;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import com.hazelcast.core.Hazelcast;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.support.SleepingChild;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -1,23 +1,20 @@
 package io.processhub.internal.autoconfigure;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.processhub.ChildContext;
 import io.processhub.ChildKey;
-import io.processhub.ChildProcess;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Hub;
-import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +95,8 @@ class DifferingSettingsClusterTest {
 
     private static void startChildren(ConfigurableApplicationContext member) {
         ProcessHubTemplate hub = member.getBean(ProcessHubTemplate.class);
-        hub.startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("child-" + i, Idle.class)).toList())
+        hub.startAll(
+                IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("child-" + i, SleepingChild.class)).toList())
             .join()
             .orThrow();
     }
@@ -144,18 +142,8 @@ class DifferingSettingsClusterTest {
 
     @SpringBootConfiguration
     @EnableAutoConfiguration
-    @Import(Idle.class)
+    @Import(SleepingChild.class)
     static class Application {
-
-    }
-
-    @HubProcess("idle")
-    static class Idle implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) throws InterruptedException {
-            child.sleep(Duration.ofDays(1));
-        }
 
     }
 

@@ -1,27 +1,22 @@
 package io.processhub.internal.autoconfigure;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
-import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
+import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,16 +60,15 @@ class DiscoveryJoinClusterTest {
     void close() {
         this.end.countDown();
         await().atMost(TestApplications.LONG).until(() -> this.applications.stream().noneMatch(Thread::isAlive));
-        InstanceCounter.PEAK.clear();
         LateRegistry.PORTS.clear();
     }
 
     @Test
     void membersInSimpleRegistryFormOneClusterAndRunEachChildOnce() {
         String[] instances = IntStream.range(0, 3).mapToObj(this::instance).flatMap(Stream::of).toArray(String[]::new);
-        startAll(3, InstanceCounter.class, instances);
+        startAll(3, TrackedChild.class, instances);
         awaitOneCluster(3);
-        assertThat(InstanceCounter.PEAK).hasSize(3).allSatisfy((child, most) -> assertThat(most).isEqualTo(1));
+        assertThat(TrackedChild.peaks(this.name)).containsExactly(1, 1, 1);
     }
 
     private String[] instance(int index) {
@@ -88,17 +82,17 @@ class DiscoveryJoinClusterTest {
         startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");
         await().atMost(TestApplications.LONG).until(() -> instances().size() == 2);
         assertThat(instances()).allSatisfy((one) -> assertThat(one.getCluster().getMembers()).hasSize(1));
-        assertThat(InstanceCounter.PEAK).isEmpty();
+        assertThat(TrackedChild.peaks(this.name)).isEmpty();
         this.ports.stream().limit(2).map(TestCluster::port).forEach(LateRegistry.PORTS::add);
         awaitOneCluster(2);
-        assertThat(InstanceCounter.PEAK).hasSize(3).allSatisfy((child, most) -> assertThat(most).isEqualTo(1));
+        assertThat(TrackedChild.peaks(this.name)).containsExactly(1, 1, 1);
     }
 
     @Test
     void membersDoNotDeadlockWhenRegistryListsOnlyLiveInstances() {
         startAll(2, Alive.class, "processhub.cluster.join.mode=discovery-client");
         awaitOneCluster(2);
-        assertThat(InstanceCounter.PEAK).hasSize(3).allSatisfy((child, most) -> assertThat(most).isEqualTo(1));
+        assertThat(TrackedChild.peaks(this.name)).containsExactly(1, 1, 1);
     }
 
     private Collection<HazelcastInstance> instances() {
@@ -131,45 +125,21 @@ class DiscoveryJoinClusterTest {
         return new String[] { "spring.application.name=feeds", "processhub.cluster.name=" + this.name,
                 "processhub.cluster.port=" + this.ports.get(index).port(),
                 "processhub.cluster.join.min-members=" + count, "processhub.children[0].id=a",
-                "processhub.children[0].type=census", "processhub.children[1].id=b",
-                "processhub.children[1].type=census", "processhub.children[2].id=c",
-                "processhub.children[2].type=census" };
+                "processhub.children[0].type=tracked", "processhub.children[0].args.scope=" + this.name,
+                "processhub.children[1].id=b", "processhub.children[1].type=tracked",
+                "processhub.children[1].args.scope=" + this.name, "processhub.children[2].id=c",
+                "processhub.children[2].type=tracked", "processhub.children[2].args.scope=" + this.name };
     }
 
     private void awaitOneCluster(int count) {
         await().atMost(TestApplications.LONG)
             .until(() -> this.hubs.size() == count && this.hubs.stream()
                 .allMatch((hub) -> hub.members().size() == count && hub.children().size() == 3));
-        await().atMost(TestApplications.LONG).until(() -> InstanceCounter.PEAK.size() == 3);
-    }
-
-    /** Counts its concurrent instances across all members. */
-    @HubProcess("census")
-    static class InstanceCounter implements ChildProcess<Void> {
-
-        /** The peak number of concurrent instances, by child ID. */
-        static final Map<String, Integer> PEAK = new ConcurrentHashMap<>();
-
-        private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
-
-        @Override
-        public void run(ChildContext<Void> child) throws InterruptedException {
-            AtomicInteger running = RUNNING.computeIfAbsent(child.key().value(), (key) -> new AtomicInteger());
-            PEAK.merge(child.key().value(), running.incrementAndGet(), Math::max);
-            try {
-                while (child.isActive()) {
-                    child.sleep(Duration.ofHours(1));
-                }
-            }
-            finally {
-                running.decrementAndGet();
-            }
-        }
-
+        await().atMost(TestApplications.LONG).until(() -> TrackedChild.peaks(this.name).size() == 3);
     }
 
     /** An application whose service registry is initially empty. */
-    @Import(InstanceCounter.class)
+    @Import(TrackedChild.class)
     static class Late {
 
         @Bean

@@ -11,6 +11,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
@@ -194,17 +195,8 @@ class FailureReportClusterTest {
     }
 
     @PlainApplication
-    @Import({ Ticker.class, Idle.class })
+    @Import({ Ticker.class, SleepingChild.class })
     static class Application {
-
-    }
-
-    @HubProcess("idle")
-    static class Idle implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-        }
 
     }
 
@@ -214,7 +206,7 @@ class FailureReportClusterTest {
     }
 
     @HubProcess("clerk")
-    static class Clerk extends Idle {
+    static class Clerk extends SleepingChild {
 
         Clerk(Desk desk) {
         }
@@ -228,7 +220,7 @@ class FailureReportClusterTest {
     }
 
     @HubProcess("field-clerk")
-    static class FieldClerk extends Idle {
+    static class FieldClerk extends SleepingChild {
 
         @Autowired
         Desk desk;
@@ -259,7 +251,7 @@ class FailureReportClusterTest {
         }
 
         @HubProcess("boss")
-        static class Boss extends Idle {
+        static class Boss extends SleepingChild {
 
             Boss(Assistant assistant) {
             }

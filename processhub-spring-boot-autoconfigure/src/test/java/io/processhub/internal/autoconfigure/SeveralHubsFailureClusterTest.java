@@ -7,6 +7,7 @@ import io.processhub.HookRegistry;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
@@ -105,8 +106,10 @@ class SeveralHubsFailureClusterTest {
     }
 
     private void fail(List<Class<?>> more, String... properties) {
-        SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class).sources(more.toArray(Class<?>[]::new));
-        assertThatException().isThrownBy(() -> TestApplications.run(application, this.cluster.properties(properties)).close());
+        SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class)
+            .sources(more.toArray(Class<?>[]::new));
+        assertThatException()
+            .isThrownBy(() -> TestApplications.run(application, this.cluster.properties(properties)).close());
     }
 
     @PlainApplication
@@ -132,7 +135,7 @@ class SeveralHubsFailureClusterTest {
     }
 
     @HubProcess(value = "lost", hub = "gamse")
-    static class MisspelledHubChild extends FailureReportClusterTest.Idle {
+    static class MisspelledHubChild extends SleepingChild {
 
     }
 

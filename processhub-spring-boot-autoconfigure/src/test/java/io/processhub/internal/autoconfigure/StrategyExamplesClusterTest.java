@@ -1,7 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -12,15 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
-import io.processhub.HubProcess;
 import io.processhub.MemberId;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +46,7 @@ class StrategyExamplesClusterTest {
 
     private static void start(ProcessHubTemplate hub) throws Exception {
         hub.startAll(IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("c" + i, Idle.class).metadata("tenant", "t" + i % 12))
+            .mapToObj((i) -> ChildSpec.of("c" + i, SleepingChild.class).metadata("tenant", "t" + i % 12))
             .toList()).get(30, TimeUnit.SECONDS).orThrow();
     }
 
@@ -89,7 +86,7 @@ class StrategyExamplesClusterTest {
         ProcessHubTemplate newcomer = this.applications.start(Application.class, quietHours)
             .getBean(ProcessHubTemplate.class);
         await().atMost(TestApplications.LONG).until(first::isLocked);
-        newcomer.start(ChildSpec.of("new", Idle.class)).get(30, TimeUnit.SECONDS).orThrow();
+        newcomer.start(ChildSpec.of("new", SleepingChild.class)).get(30, TimeUnit.SECONDS).orThrow();
         assertThat(holders(first)).hasSize(CHILDREN).containsOnly(first.localMember().id());
         now = Instant.parse("2026-01-02T02:00:00Z");
         await().atMost(TestApplications.LONG).until(() -> holders(first).contains(newcomer.localMember().id()));
@@ -106,23 +103,13 @@ class StrategyExamplesClusterTest {
 
     @PlainApplication
     @Import({ TenantsTogether.class, StandbysBySize.class, QuietHours.class, SpreadBySize.class, TwoThirds.class,
-            Idle.class })
+            SleepingChild.class })
     static class Application {
 
         @Bean
         Clock clock() {
             InstantSource source = () -> now;
             return source.withZone(ZoneOffset.UTC);
-        }
-
-    }
-
-    @HubProcess("idle")
-    static class Idle implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) throws Exception {
-            child.sleep(Duration.ofDays(1));
         }
 
     }

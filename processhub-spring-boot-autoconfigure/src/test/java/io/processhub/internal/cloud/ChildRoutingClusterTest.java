@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
+import io.processhub.support.SleepingChild;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,7 +148,7 @@ class ChildRoutingClusterTest {
     }
 
     private static ChildSpec sleeper(String id) {
-        return ChildSpec.of(id, CloudContexts.Sleeper.class, new CloudContexts.Sleeper.Args());
+        return ChildSpec.of(id, SleepingChild.class);
     }
 
     /** Route 100 requests and return how many each instance received, by port. */

@@ -1,13 +1,9 @@
 package io.processhub.internal.cloud;
 
-import java.time.Duration;
-
-import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
-import io.processhub.HubProcess;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.ChildRoutingAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestCluster;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -42,7 +38,7 @@ final class CloudContexts {
         return new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class,
                     HubDiscoveryAutoConfiguration.class, ChildRoutingAutoConfiguration.class))
-            .withUserConfiguration(Sleeper.class)
+            .withUserConfiguration(SleepingChild.class)
             .withPropertyValues(new TestCluster().properties("spring.application.name=" + SERVICE,
                     "processhub.cluster.join.mode=single"));
     }
@@ -58,22 +54,6 @@ final class CloudContexts {
         String prefix = "spring.cloud.discovery.client.simple.instances." + service + "[" + index + "].";
         return new String[] { prefix + "uri=http://" + address,
                 prefix + "metadata." + MemberMetadata.PORT + "=" + hazelcastPort };
-    }
-
-    /** A child that sleeps until it is stopped. */
-    @HubProcess("sleeper")
-    static class Sleeper implements ChildProcess<Sleeper.Args> {
-
-        @Override
-        public void run(ChildContext<Args> child) throws InterruptedException {
-            while (child.isActive()) {
-                child.sleep(Duration.ofHours(1));
-            }
-        }
-
-        record Args() {
-        }
-
     }
 
 }

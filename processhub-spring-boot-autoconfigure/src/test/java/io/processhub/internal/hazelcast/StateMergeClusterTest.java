@@ -40,8 +40,8 @@ class StateMergeClusterTest {
 
     private HazelcastInstance start(int quorum) {
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT);
-        return this.network.start(
-                (quorum == 0) ? config : HazelcastConfigs.protect(config, "hub", new MapQuorum(quorum)));
+        return this.network
+            .start((quorum == 0) ? config : HazelcastConfigs.protect(config, "hub", new MapQuorum(quorum)));
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {

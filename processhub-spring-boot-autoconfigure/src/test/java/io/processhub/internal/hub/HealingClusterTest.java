@@ -42,8 +42,7 @@ class HealingClusterTest {
     void underDivergenceBothSidesRunEveryChildAndHealingRemovesDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             for (int i = 0; i < 3; i++) {
-                hubs.join(this.network.start(),
-                        new TestChildTypes());
+                hubs.join(this.network.start(), new TestChildTypes());
             }
             TestMember first = hubs.members().getFirst();
             first.template.startAll(children("before")).get().orThrow();
@@ -59,8 +58,7 @@ class HealingClusterTest {
             alone.template.startAll(children("alone")).get().orThrow();
             first.template.startAll(children("others")).get().orThrow();
 
-            others.forEach(
-                    (member) -> this.network.reconnect(member.instance, alone.instance));
+            others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                 assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.hub.members()).hasSize(3));
                 assertThat(runningOn(hubs.members())).isEqualTo(3 * CHILDREN);
@@ -73,8 +71,7 @@ class HealingClusterTest {
     void underQuorumOnlyMajorityRunsChildrenAndMinorityRejoinsWithoutDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             for (int i = 0; i < 3; i++) {
-                hubs.join(this.network.start(),
-                        new TestChildTypes());
+                hubs.join(this.network.start(), new TestChildTypes());
             }
             TestMember first = hubs.members().getFirst();
             await().atMost(SOON).until(() -> first.hub.quorum().held());
@@ -90,8 +87,7 @@ class HealingClusterTest {
             first.template.startAll(children("others")).get().orThrow();
             await().atMost(SOON).until(() -> runningOn(others) == 2 * CHILDREN);
             Map<ChildKey, Claim> before = claims(first);
-            others.forEach(
-                    (member) -> this.network.reconnect(member.instance, alone.instance));
+            others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
             await().atMost(SOON)
                 .until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
             hubs.awaitRunning(2 * CHILDREN);

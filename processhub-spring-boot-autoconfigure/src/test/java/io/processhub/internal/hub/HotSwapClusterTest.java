@@ -28,7 +28,7 @@ class HotSwapClusterTest {
     private final SequenceChecker witness = new SequenceChecker();
 
     private TestMember join(TestHubs hubs, Duration interval) throws InterruptedException {
-        return hubs.join("pulse", (workers) -> new Pulse(workers, this.witness, interval));
+        return hubs.join("pulse", (workers) -> new Pulse(workers, this.witness, interval, Pulse.Mode.SINGLE));
     }
 
     private List<TestMember> start(TestHubs hubs, int members, int children, Duration interval) throws Exception {

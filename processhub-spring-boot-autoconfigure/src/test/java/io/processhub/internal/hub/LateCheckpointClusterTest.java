@@ -24,7 +24,6 @@ import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.type.ChildTypes;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.redundancy.Singularity;
@@ -59,7 +58,7 @@ class LateCheckpointClusterTest {
                 new ExecutionState(this.lease, Thread.currentThread(), () -> {
                 }), (other) -> {
                 });
-        state.begin(bean);
+        state.begin(TestChildTypes.instanceOf(bean));
         return state;
     }
 
@@ -107,8 +106,7 @@ class LateCheckpointClusterTest {
         BlockingQueue<Integer> begun = new LinkedBlockingQueue<>();
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false), new Singularity(),
                 new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
-            TestMember member = hubs
-                .join("late", (_) -> new CheckpointOnStop(begun));
+            TestMember member = hubs.join("late", (_) -> new CheckpointOnStop(begun));
             TestMember other = hubs.join();
             await().atMost(SOON).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((one) -> one.hub)));
             member.template
@@ -158,7 +156,7 @@ class LateCheckpointClusterTest {
 
     }
 
-    private static final class Counting implements ChildProcess<Void>, Handover<Integer>, ChildTypes.Instance {
+    private static final class Counting implements ChildProcess<Void>, Handover<Integer> {
 
         private final AtomicInteger count = new AtomicInteger();
 
@@ -175,22 +173,6 @@ class LateCheckpointClusterTest {
         @Override
         public void importState(Integer state) {
             this.count.set(state);
-        }
-
-        @Override
-        @SuppressWarnings("unchecked")
-        public ChildProcess<@Nullable Object> process() {
-            return (ChildProcess<@Nullable Object>) (ChildProcess<?>) this;
-        }
-
-        @Override
-        public @Nullable Object args() {
-            return null;
-        }
-
-        @Override
-        public void destroy() {
-            // Nothing to release.
         }
 
     }

@@ -100,8 +100,7 @@ class MergedStateClusterTest {
     }
 
     private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join(this.network.start(),
-                new TestChildTypes().withBean("scholar", Scholar::new));
+        return hubs.join(this.network.start(), new TestChildTypes().withBean("scholar", Scholar::new));
     }
 
     private static ScholarApi scholar(TestMember member, int number) {

@@ -20,7 +20,8 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.LongRun;
-import io.processhub.support.StandbyPulse;
+import io.processhub.support.Pulse;
+import io.processhub.support.SequenceChecker;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,37 +46,37 @@ class ReplicaStateClusterTest {
 
     @ParameterizedTest
     @MethodSource
-    void promotedReplicasContinueCountingAfterDrain(MigrationStrategy migration, boolean keeps) throws Exception {
+    void promotedReplicasContinueCountingAfterDrain(MigrationStrategy migration, Pulse.Mode mode) throws Exception {
         Replication standby = new Replication(new Factor(3), Model.ACTIVE_PASSIVE, Signal.NONE);
-        StandbyPulse.PulseSettings ward = new StandbyPulse.PulseSettings(Duration.ofMillis(100), keeps);
+        SequenceChecker checker = new SequenceChecker();
         try (TestHubs hubs = new TestHubs(standby, new Divergence(), migration)) {
-            start(hubs, ward);
+            start(hubs, checker, mode);
             TestMember leaving = hubs.members().getLast();
             Map<ChildKey, Claim> orphaned = active(leaving);
             orphaned.values().removeIf((claim) -> !claim.member().equals(leaving.id()));
             assertThat(orphaned).hasSizeGreaterThan(CHILDREN / 10);
             hubs.leave(leaving);
-            awaitAllCountOn(ward);
+            awaitAllCountOn(checker);
             await().atMost(LONG).untilAsserted(() -> {
                 Map<ChildKey, Claim> now = active(hubs.members().getFirst());
                 assertThat(orphaned).allSatisfy((key, claim) -> assertThat(now.get(key)).as("active replica of %s", key)
                     .satisfies((active) -> assertThat(active.epoch()).isGreaterThan(claim.epoch()))
                     .satisfies((active) -> assertThat(active.member()).isNotEqualTo(claim.member())));
             });
-            assertThat(ward.witness().violations()).isEmpty();
+            assertThat(checker.violations()).isEmpty();
             // Every new active replica was promoted from a standby, not restarted.
             assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.workers.built()).isEqualTo(CHILDREN));
         }
     }
 
     static Stream<Arguments> promotedReplicasContinueCountingAfterDrain() {
-        return Stream.of(arguments(named("handed over", new HotSwap(true)), false),
-                arguments(named("checkpointed", new ColdSwap()), true));
+        return Stream.of(arguments(named("handed over", new HotSwap(true)), Pulse.Mode.REPLICATED),
+                arguments(named("checkpointed", new ColdSwap()), Pulse.Mode.REPLICATED_WITH_CHECKPOINTS));
     }
 
-    private static void start(TestHubs hubs, StandbyPulse.PulseSettings ward) throws Exception {
+    private static void start(TestHubs hubs, SequenceChecker checker, Pulse.Mode mode) throws Exception {
         for (int i = 0; i < 3; i++) {
-            hubs.join(ward::workers);
+            hubs.join("pulse", (workers) -> new Pulse(workers, checker, Duration.ofMillis(100), mode));
         }
         List<ChildSpec> specs = IntStream.range(0, CHILDREN)
             .mapToObj((i) -> ChildSpec.of("p" + i, "pulse", null))
@@ -85,14 +86,14 @@ class ReplicaStateClusterTest {
             await().atMost(LONG)
                 .until(() -> member.workers.running().size() == CHILDREN && active(member).size() == CHILDREN);
         }
-        awaitAllCountOn(ward);
+        awaitAllCountOn(checker);
     }
 
     /** Wait until every child's count has advanced by several numbers. */
-    private static void awaitAllCountOn(StandbyPulse.PulseSettings ward) {
-        Map<ChildKey, Long> before = Map.copyOf(ward.counts());
+    private static void awaitAllCountOn(SequenceChecker checker) {
+        Map<ChildKey, Long> before = checker.counts();
         await().atMost(LONG)
-            .untilAsserted(() -> assertThat(ward.counts()).hasSize(CHILDREN)
+            .untilAsserted(() -> assertThat(checker.counts()).hasSize(CHILDREN)
                 .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
     }
 

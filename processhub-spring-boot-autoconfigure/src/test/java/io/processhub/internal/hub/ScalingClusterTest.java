@@ -107,8 +107,7 @@ class ScalingClusterTest {
 
     private void join(TestHubs hubs, int count) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            hubs.join(this.network.start(),
-                    new TestChildTypes());
+            hubs.join(this.network.start(), new TestChildTypes());
         }
     }
 

@@ -50,7 +50,8 @@ class SeveralHubsClusterTest {
     }
 
     /** Start a hub on two of the Hazelcast members and wait until they see each other. */
-    private List<TestMember> start(String id, DistributionStrategy distribution, int... nodes) throws InterruptedException {
+    private List<TestMember> start(String id, DistributionStrategy distribution, int... nodes)
+            throws InterruptedException {
         TestHubs hubs = new TestHubs(new HubSettings(id, distribution, new Singularity(), new ColdSwap(), new PubSub(),
                 new Divergence(), LeaseSettings.DEFAULT, RestartPolicy.DEFAULT));
         this.started.add(hubs);

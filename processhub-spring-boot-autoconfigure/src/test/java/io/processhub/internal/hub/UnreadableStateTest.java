@@ -20,9 +20,9 @@ import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
+import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -101,24 +101,7 @@ class UnreadableStateTest {
                 new ExecutionState(lease, Thread.currentThread(), () -> {
                 }), (epoch) -> {
                 });
-        state.begin(new ChildTypes.Instance() {
-
-            @Override
-            @SuppressWarnings("unchecked")
-            public ChildProcess<@Nullable Object> process() {
-                return (ChildProcess<@Nullable Object>) (ChildProcess<?>) bean;
-            }
-
-            @Override
-            public @Nullable Object args() {
-                return null;
-            }
-
-            @Override
-            public void destroy() {
-            }
-
-        });
+        state.begin(TestChildTypes.instanceOf(bean));
         return state;
     }
 

@@ -1,4 +1,4 @@
-package io.processhub.test;
+package io.processhub.support;
 
 import java.time.Duration;
 
@@ -7,8 +7,8 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
 /** A child that sleeps until it is stopped. */
-@HubProcess("guest")
-class SleepingChild implements ChildProcess<Void> {
+@HubProcess("idle")
+public class SleepingChild implements ChildProcess<Void> {
 
     @Override
     public void run(ChildContext<Void> child) throws InterruptedException {
