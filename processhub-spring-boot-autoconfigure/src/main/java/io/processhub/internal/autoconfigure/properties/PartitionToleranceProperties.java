@@ -93,9 +93,12 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     /**
      * Options of the {@code database} strategy, in which a database is the arbiter.
      *
-     * @param outage Maximum time for which connected members keep running children while
-     * the database is unavailable. Three lease durations apply instead while a member
-     * that was evicted for not responding is expected to return.
+     * @param outage Maximum time for which members keep running children while the
+     * database is unreachable, provided that they can still reach each other. Applies to
+     * the database strategy, in which the database decides which side of a network
+     * partition continues. Must be at least four times processhub.lease-duration. If the
+     * members have removed an unresponsive member and still expect it to return, the
+     * limit is temporarily three times processhub.lease-duration instead.
      */
     public record DatabaseOptions(@DefaultValue("2m") Duration outage) {
 

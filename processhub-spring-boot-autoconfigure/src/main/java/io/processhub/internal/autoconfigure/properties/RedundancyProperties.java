@@ -31,7 +31,10 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
      * @param factor Number of replicas of each child, or cluster-size for one replica on
      * each member that runs the hub.
      * @param model Replication model, which determines how many replicas are active.
-     * @param signal Roles of which children that implement RoleAware are notified.
+     * @param signal When to call the onRole method of a child that implements RoleAware.
+     * Each replica of a child has a role, either active or passive (standby). If this
+     * property selects that role, onRole is called when the replica starts in the role or
+     * changes to it.
      */
     public record ReplicationOptions(@DefaultValue("2") String factor,
             @DefaultValue("active-active") Replication.Model model, @DefaultValue("none") Replication.Signal signal) {

@@ -15,8 +15,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param within Time window in which restarts are counted.
  * @param escalate Action to take when a child exceeds max-restarts.
  * @param backoff Delays before restarts.
- * @param crashWindow Time after a takeover during which the loss of the new member makes
- * the child a suspect for quarantine. Set to 0 to disable quarantine.
+ * @param crashWindow Time window for detecting a child that crashes the members that run
+ * it. When a member is lost, other members take over its children. If one of those
+ * members is also lost within this time after the takeover, the hub suspects the children
+ * that were on both lost members. The hub may then quarantine a suspect, which keeps that
+ * child stopped until it is released. Set to 0 to disable quarantine.
  */
 public record RestartProperties(@DefaultValue("permanent") RestartPolicy.Mode mode,
         @DefaultValue("100") int maxRestarts, @DefaultValue("4s") Duration within,
