@@ -43,7 +43,8 @@ public interface EntityStore {
      * What is stored for one entity.
      *
      * @param epoch the epoch of the entity's latest activation
-     * @param version the number of the latest write
+     * @param version identifies the latest write; may use all 63 bits and need not grow
+     * from one epoch to the next
      * @param content the serialized state, or {@code null} if none has been written
      * @param alarm the time of the alarm, in whole milliseconds, or {@code null} if none
      * is set

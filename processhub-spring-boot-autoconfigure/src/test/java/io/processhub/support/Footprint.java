@@ -5,9 +5,11 @@ import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Measures how much data an object retains by counting the entries in its collections.
@@ -18,7 +20,12 @@ public final class Footprint {
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private Footprint() {
+    private final Collection<?> sought;
+
+    private final Set<String> found = new TreeSet<>();
+
+    private Footprint(Collection<?> sought) {
+        this.sought = sought;
     }
 
     /**
@@ -26,13 +33,31 @@ public final class Footprint {
      * name.
      */
     public static Map<String, Integer> of(Object root) {
-        Footprint footprint = new Footprint();
+        Footprint footprint = new Footprint(List.of());
         footprint.visit("", root);
         return footprint.entries;
     }
 
+    /**
+     * Return the names of the fields, reachable from the root, that have one of the given
+     * values as their value, as an element or as a key.
+     */
+    public static Set<String> fieldsWith(Object root, Collection<?> values) {
+        Footprint footprint = new Footprint(values);
+        footprint.visit("", root);
+        return footprint.found;
+    }
+
+    private void match(String field, Object value) {
+        if (value != null && this.sought.contains(value)) {
+            this.found.add(field);
+        }
+    }
+
     private void visit(String field, Object value) {
+        match(field, value);
         if (value instanceof Map<?, ?> map) {
+            map.keySet().forEach((key) -> match(field, key));
             this.entries.merge(field, map.size(), Integer::sum);
             map.values().forEach((one) -> visit(field + "[]", one));
         }

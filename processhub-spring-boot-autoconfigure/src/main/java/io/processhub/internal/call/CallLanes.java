@@ -110,7 +110,13 @@ final class CallLanes implements CallReplies {
                     this.sender.accept(batch);
                 }
             }
-            case CallRoutes.Route.Held held -> lane.hold(held.reason(), now);
+            case CallRoutes.Route.Held held -> {
+                lane.hold(held.reason(), now);
+                if (EntityKeys.isEntity(key)) {
+                    // An entity may leave no record that would supersede a stale hint.
+                    lane.expectAt(null);
+                }
+            }
             case CallRoutes.Route.Parked parked ->
                 lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
             case CallRoutes.Route.Unknown _ when EntityKeys.isEntity(key) -> {

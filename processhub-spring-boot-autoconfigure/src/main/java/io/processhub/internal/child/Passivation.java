@@ -48,8 +48,9 @@ final class Passivation {
         gate.touch();
     }
 
+    /** A closed mailbox is not final: a failed handover opens a new one. */
     boolean isRequested() {
-        return this.requested;
+        return this.requested || this.incarnation.mailbox().isClosed();
     }
 
     boolean isIdle(Instant now) {
@@ -74,9 +75,7 @@ final class Passivation {
             return false;
         }
         this.requested = true;
-        this.incarnation.submit("passivation", (_) -> passivate(uses)).thenRun(() -> {
-            this.requested = this.incarnation.mailbox().isClosed();
-        });
+        this.incarnation.submit("passivation", (_) -> passivate(uses)).thenRun(() -> this.requested = false);
         return true;
     }
 

@@ -7,6 +7,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -138,8 +139,11 @@ final class Reconciler {
         ChildRecord row = this.registry.view().get(key);
         this.moveRequests.reconcile(key, row);
         if (this.registry.calls().isBusy(key) || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
-                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
-                || row == null) {
+                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)) {
+            return;
+        }
+        if (row == null) {
+            reconcileUnknown(key);
             return;
         }
         Claim claim = row.claimOf(this.member.self());
@@ -155,6 +159,18 @@ final class Reconciler {
         }
         else if (child == null) {
             this.decisions.addNotHeld(row);
+        }
+    }
+
+    /** End an entity that has outlived its tombstone, which is evicted within seconds. */
+    private void reconcileUnknown(ChildKey key) {
+        LocalChild child = EntityKeys.isEntity(key) ? this.children.get(key) : null;
+        if (child != null && child.isRunningOrFreezing()) {
+            this.children.abort(child);
+        }
+        else if (child != null && !child.phase().hasThread()) {
+            drop(child);
+            this.children.clearStopped(key);
         }
     }
 

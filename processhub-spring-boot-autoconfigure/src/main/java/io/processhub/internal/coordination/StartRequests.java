@@ -14,6 +14,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -275,8 +276,10 @@ final class StartRequests {
         // Track failed starts that may still take effect, so that they can be undone.
         // Skip requests that never restart a stopped child: they are harmless at any
         // time, and undoing one would mark the child as stopped.
+        // Skip entities too, because one that is activated late is passivated again.
         if (!start.call().unlessStopped()) {
-            this.lateStarts.add(start.call().request(), start.inDoubt());
+            this.lateStarts.add(start.call().request(),
+                    start.inDoubt().stream().filter((key) -> !EntityKeys.isEntity(key)).toList());
         }
         this.member.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
     }

@@ -317,8 +317,7 @@ public final class GrantTable {
      */
     public void purge(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()
-            .removeIf((entry) -> !entry.getValue().isHeld()
-                    && (entry.getValue().since.isBefore(before) || isPassivated(entry.getKey(), entry.getValue()))
+            .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
                     && !known.test(entry.getKey()));
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
@@ -327,11 +326,29 @@ public final class GrantTable {
     }
 
     /**
-     * Return whether this is the released entry of an entity. Such an entry can be purged
-     * at once, because the entity's state store rejects outdated epochs itself.
+     * Purge the entities that are no longer known and may be granted to any member. Only
+     * their epochs are lost, and an entity's store rejects an outdated epoch. A member
+     * that has not released such an entity must list all its children again, because this
+     * voter would otherwise confirm a grant that it no longer reserves.
      */
-    private static boolean isPassivated(ChildKey key, GrantEntry entry) {
-        return entry.free && entry.before == null && EntityKeys.isEntity(key);
+    public void purgeEntities(Instant now, Predicate<ChildKey> known) {
+        Predicate<ChildKey> passivated = (key) -> isPassivated(key, now) && !known.test(key);
+        for (ChildKey key : this.entries.keySet().stream().filter(passivated).toList()) {
+            for (GrantEntry entry = this.entries.remove(key); entry != null; entry = entry.before) {
+                if (!entry.free) {
+                    holder(entry.holder).version = -1;
+                }
+            }
+        }
+        for (Holder holder : this.holders.values()) {
+            if (holder.contested.keySet().removeIf(passivated)) {
+                holder.version = -1;
+            }
+        }
+    }
+
+    private boolean isPassivated(ChildKey key, Instant now) {
+        return EntityKeys.isEntity(key) && millisLeft(this.entries.get(key), now) == 0;
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.state;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -55,6 +56,9 @@ public final class DurableStateStore implements StateStore {
 
     private final StateQueue commitQueue;
 
+    /** Distinguishes this member from another one that holds the same epoch. */
+    private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
+
     private volatile @Nullable ChildKey lastDue;
 
     /**
@@ -84,9 +88,8 @@ public final class DurableStateStore implements StateStore {
 
     @Override
     public CompletionStage<StoredState> open(StateClaim claim) {
-        return EntityKeys.isEntity(claim.key())
-                ? this.entityQueue.send(new StateCommand.Open(claim)).thenApply(Objects::requireNonNull)
-                : this.memory.open(claim);
+        return EntityKeys.isEntity(claim.key()) ? this.entityQueue.send(new StateCommand.Open(claim))
+            .thenApply((after) -> entityResponse(claim, after, this.writer)) : this.memory.open(claim);
     }
 
     @Override
@@ -94,11 +97,9 @@ public final class DurableStateStore implements StateStore {
         if (!EntityKeys.isEntity(claim.key())) {
             return this.memory.save(claim, version, bytes);
         }
-        // If the entry is missing, report a higher epoch so that this writer stops. Only
-        // a more recent activation of the entity can have deleted the entry.
         return this.entityQueue.send(command(claim, version, bytes))
-            .thenApply((after) -> (after != null) ? new Stamp(after.epoch(), after.version())
-                    : new Stamp(claim.epoch() + 1, 0));
+            .thenApply((after) -> entityResponse(claim, after, this.writer))
+            .thenApply((response) -> new Stamp(response.epoch(), response.version()));
     }
 
     @Override
@@ -153,7 +154,7 @@ public final class DurableStateStore implements StateStore {
         entities().update(commands.keySet(), (key, entry) -> {
             StoredState before = (entry == null) ? null
                     : new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(), entry.content());
-            StoredState after = applyToEntity(Objects.requireNonNull(commands.get(key)), before);
+            StoredState after = applyToEntity(Objects.requireNonNull(commands.get(key)), before, this.writer);
             synchronized (results) {
                 results.compute(key, (_, _) -> after);
             }
@@ -164,17 +165,42 @@ public final class DurableStateStore implements StateStore {
     }
 
     /**
-     * Apply a command to an entity's entry. Only an activation creates an entry, so a
-     * delayed write cannot bring a deleted entity back. Only an empty entry is removed,
-     * so a delayed removal cannot destroy a state.
+     * Apply a command to an entity's entry.
+     * <p>
+     * Without a quorum strategy, two members may hold claims with the same epoch. An
+     * epoch therefore belongs to the member that opened it first, whose writer ID forms
+     * the upper half of the version. Only that member can write, so a stale instance
+     * cannot bring a deleted entity back either. Only an empty entry is removed, so a
+     * delayed removal cannot destroy a state.
+     * @param writer identifies the member that sent the command
      */
-    public static @Nullable StoredState applyToEntity(StateCommand command, @Nullable StoredState current) {
-        boolean ignored = switch (command) {
-            case StateCommand.Open _ -> false;
-            case StateCommand.Save _ -> current == null;
-            case StateCommand.Forget _ -> current != null && !StateEnvelope.decode(current.bytes()).isEmpty();
+    public static @Nullable StoredState applyToEntity(StateCommand command, @Nullable StoredState current, int writer) {
+        return switch (command) {
+            case StateCommand.Open open -> {
+                StoredState opened = open.apply(current);
+                yield (opened == current) ? current
+                        : new StoredState(opened.startId(), opened.epoch(), (long) writer << 32, opened.bytes());
+            }
+            case StateCommand.Save save ->
+                (current != null && current.epoch() == save.state().epoch() && isOpenedBy(current, writer))
+                        ? save.apply(current) : current;
+            case StateCommand.Forget forget ->
+                (current == null || StateEnvelope.decode(current.bytes()).isEmpty()) ? forget.apply(current) : current;
         };
-        return ignored ? current : command.apply(current);
+    }
+
+    /**
+     * Return the response to a claim's command. If the entry has been removed, or another
+     * member has opened the claim's epoch, it reports a later epoch.
+     * @param after the result of {@link #applyToEntity}
+     */
+    public static StoredState entityResponse(StateClaim claim, @Nullable StoredState after, int writer) {
+        return (after != null && (after.epoch() != claim.epoch() || isOpenedBy(after, writer))) ? after
+                : new StoredState(claim.startId(), claim.epoch() + 1, 0, null);
+    }
+
+    private static boolean isOpenedBy(StoredState entry, int writer) {
+        return entry.version() >>> 32 == writer;
     }
 
 }

@@ -3,6 +3,8 @@ package io.processhub.internal.state;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
@@ -28,6 +30,12 @@ public final class StateJournal {
 
     /** The idempotency keys of the calls that are executing. */
     private final Set<UUID> running = new HashSet<>(0);
+
+    /**
+     * The receipts of calls that were cut short before they saved anything. Such a call
+     * may have changed the bean, so they are stored with the next state that differs.
+     */
+    private final Map<UUID, Receipt> cutShort = new LinkedHashMap<>(0);
 
     /** Counts the changes of the state and the alarm. */
     private long changes;
@@ -95,7 +103,7 @@ public final class StateJournal {
 
     /** Replace the state without requiring a confirmation; return the bytes to write. */
     public byte[] checkpoint(byte[] state) {
-        this.envelope.setState(state);
+        setState(state);
         this.changes++;
         return encode();
     }
@@ -113,8 +121,16 @@ public final class StateJournal {
     }
 
     public void save(byte[] state) {
-        this.envelope.setState(state);
+        setState(state);
         stage();
+    }
+
+    private void setState(byte[] state) {
+        if (!this.cutShort.isEmpty() && !Arrays.equals(state, state())) {
+            this.cutShort.forEach(this.envelope::putReceipt);
+            this.cutShort.clear();
+        }
+        this.envelope.setState(state);
     }
 
     /** Replace the alarm, or cancel it if the time is null. */
@@ -198,6 +214,7 @@ public final class StateJournal {
         // repeat them.
         this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null));
         this.running.add(key);
+        this.cutShort.remove(key);
         return new Admission.Execute(key, this.changes);
     }
 
@@ -216,6 +233,9 @@ public final class StateJournal {
         boolean changed = this.changes > call.changesBefore();
         if (begun == null || repeatable && !changed) {
             this.envelope.removeReceipt(call.key());
+            if (begun != null && reply == null) {
+                this.cutShort.put(call.key(), begun);
+            }
             return null;
         }
         this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply));

@@ -27,6 +27,7 @@ import io.processhub.internal.child.CallResult;
 import io.processhub.internal.child.IncomingArguments;
 import io.processhub.internal.child.OutgoingCall;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -265,6 +266,22 @@ class CallLanesTest {
             assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> call.get(30, TimeUnit.SECONDS))
                 .withCause(reason);
         }
+    }
+
+    @Test
+    void anEntityIsActivatedAgainIfOnlyAHintNamesAMemberThatIsDown() {
+        Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
+        CallLanes entityLanes = new CallLanes(new CallRoutes(SELF, this.view, () -> this.members, () -> true,
+                (key) -> this.registry.remove(), (key) -> CompletableFuture.completedFuture(holders.poll())),
+                this.sent::add, 0, Long.MAX_VALUE);
+        entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
+                IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),
+                String.class, System.nanoTime() + TimeUnit.MINUTES.toNanos(1), Thread::startVirtualThread, Map.of()));
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            entityLanes.sweep();
+            return !this.sent.isEmpty();
+        });
+        assertThat(this.sent.getFirst().target()).isEqualTo(B);
     }
 
 }

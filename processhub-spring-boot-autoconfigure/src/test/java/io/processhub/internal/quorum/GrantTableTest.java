@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.NullUnmarked;
@@ -207,6 +208,22 @@ class GrantTableTest {
         assertThat(this.table.all()).hasSize(2);
         this.table.purge(this.now.plusSeconds(1), (key) -> false);
         assertThat(this.table.all()).isEmpty();
+    }
+
+    @Test
+    void anUnknownEntityIsPurgedOnceItsHolderIsSilentAndTheHolderMustListItAgain() {
+        ChildKey entity = EntityKeys.of("wallet", "42");
+        renew(ANN, Map.of(entity, 5L, KEY, 5L));
+        this.table.purgeEntities(this.now, (_) -> false);
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
+        this.table.purgeEntities(this.now, (_) -> true);
+        assertThat(this.table.holderOf(entity)).isEqualTo(ANN);
+        this.table.purgeEntities(this.now, (_) -> false);
+        assertThat(this.table.all()).extracting(VotingMessage.Grant::key).containsExactly(KEY);
+        assertThat(this.table
+            .renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0, Map.of()), this.now))
+            .as("response to a request that lists only changes")
+            .isNull();
     }
 
 }

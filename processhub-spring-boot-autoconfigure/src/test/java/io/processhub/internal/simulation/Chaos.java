@@ -197,6 +197,16 @@ final class Chaos {
         return run(seed, null, tolerance, RandomRun::starve);
     }
 
+    /**
+     * Run with entities that receive calls and alarms, and with an unreliable database.
+     * @return the number of calls to entities that were answered during the faults
+     */
+    static int withEntities(long seed, PartitionToleranceStrategy tolerance) {
+        int[] answered = { 0 };
+        run(seed, null, tolerance, (run) -> answered[0] = new EntityRun(run.simulation(), run.faults()).play());
+        return answered[0];
+    }
+
     private static MigrationStrategy hotSwap(boolean handover) {
         return new HotSwap(Duration.ofSeconds(5), handover, Duration.ofSeconds(10), Duration.ofSeconds(30), 5);
     }

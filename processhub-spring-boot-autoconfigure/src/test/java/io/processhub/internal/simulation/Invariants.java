@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.protocol.EntityKeys;
 
 /** The safety properties that are checked after every simulated event. */
 final class Invariants {
@@ -47,9 +48,10 @@ final class Invariants {
         }
         this.checked = changes;
         if (!this.simulation.exemptions().isExemptDueToPartition()) {
+            // A stale view can revive an entity next to a new activation.
             ReplicaInventory.running(this.simulation.alive(), false)
                 .checkLimits(this.simulation.maxClaims(), this.setup.hasOneActive(),
-                        this.simulation.exemptions()::isExempt);
+                        (key) -> this.simulation.exemptions().isExempt(key) || EntityKeys.isEntity(key));
         }
     }
 
@@ -80,7 +82,10 @@ final class Invariants {
                 if (other != null) {
                     throw new AssertionError("two active " + key + ": " + other.name() + " and " + node.name());
                 }
-                checkOrder(key, epoch, node);
+                // An entity does nothing until its store has accepted the epoch.
+                if (!EntityKeys.isEntity(key)) {
+                    checkOrder(key, epoch, node);
+                }
             });
         }
     }

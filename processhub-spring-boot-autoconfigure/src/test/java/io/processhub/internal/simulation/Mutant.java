@@ -5,8 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bugs in the lease and voting protocol, injected by changing method return values in
- * bytecode, to verify that the simulation detects them.
+ * Bugs in the lease and voting protocol and in entities, injected by changing method
+ * return values in bytecode, to verify that the simulation detects them.
  */
 enum Mutant {
 
@@ -95,7 +95,36 @@ enum Mutant {
     LATE_RESPONSES_WITH_ARBITER(RunKind.WITH_ARBITER, "Lease", Change.MORE, "isLate", "endOf"),
 
     /** A restarted voter waits for all voters, including one that is permanently down. */
-    WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless");
+    WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless"),
+
+    /** Activation: two members that hold the same epoch can both open the state. */
+    EPOCH_OPENED_TWICE(RunKind.DIVERGING_ENTITIES, "DurableStateStore", Change.YES, "isOpenedBy"),
+
+    /** Activation: an entity starts without its stored state. */
+    STATE_NOT_RESTORED(RunKind.ENTITIES, "StateJournal", Change.NO, "state"),
+
+    /** Passivation: an entity completes without writing its state. */
+    STATE_NOT_EXPORTED(RunKind.ENTITIES, "StateJournal", Change.NO, "export"),
+
+    /** Passivation: voters retain the grants of passivated entities. */
+    GRANT_RETAINED(RunKind.ENTITIES, "GrantTable", Change.NO, "isPassivated"),
+
+    /** Passivation: a member never drops an entity that outlives its tombstone. */
+    ENDED_ENTITY_RETAINED(RunKind.DIVERGING_ENTITIES, "Reconciler", Change.NO, "reconcileUnknown"),
+
+    /** Confirmed writes: a reply does not wait for the store. */
+    REPLY_NOT_HELD(RunKind.ENTITIES, "StateJournal", Change.NO, "hasStaged"),
+
+    /** Confirmed writes: a repeated idempotency key is not recognized. */
+    RECEIPT_NOT_FOUND(RunKind.ENTITIES, "StateEnvelope", Change.NO, "receipt"),
+
+    /**
+     * Alarms: an alarm that the callback has set is cleared when the callback returns.
+     */
+    NEXT_ALARM_CLEARED(RunKind.ENTITIES, "StateJournal", Change.NO, "isAlarmReplacedSince"),
+
+    /** Alarms: the store does not index the alarm, so a passivated entity never wakes. */
+    ALARM_NOT_INDEXED(RunKind.ENTITIES, "StateEnvelope", Change.NO, "alarmOf");
 
     /**
      * The kind of simulation run that exposes a mutant that needs no scripted scenario.
@@ -112,14 +141,20 @@ enum Mutant {
         WITH_ARBITER,
 
         /** Three of five members crash and restart. */
-        CRASH_OF_THREE
+        CRASH_OF_THREE,
+
+        /** Entities receive calls under a quorum strategy. */
+        ENTITIES,
+
+        /** Entities receive calls under {@code divergence}. */
+        DIVERGING_ENTITIES
 
     }
 
     /** How a method's return value is changed. */
     enum Change {
 
-        /** Return 0 or {@code false}. */
+        /** Return 0, {@code false} or {@code null}. */
         NO,
 
         /** Return 1 or {@code true}. */
@@ -174,6 +209,10 @@ enum Mutant {
     /** Return the kind of run to use if there is no scenario. */
     RunKind runKind() {
         return this.runKind;
+    }
+
+    boolean concernsEntities() {
+        return this.runKind == RunKind.ENTITIES || this.runKind == RunKind.DIVERGING_ENTITIES;
     }
 
     /** Return the simple name of the mutated class. */

@@ -77,10 +77,13 @@ final class MutantLoader extends TransformingClassLoader {
 
     private void returnConstant(CodeBuilder body, TypeKind kind) {
         int answer = (this.mutant.change() == Mutant.Change.YES) ? 1 : 0;
-        if (kind == TypeKind.LONG) {
+        if (kind == TypeKind.REFERENCE) {
+            body.aconst_null();
+        }
+        else if (kind == TypeKind.LONG) {
             body.loadConstant((long) answer);
         }
-        else {
+        else if (kind != TypeKind.VOID) {
             body.loadConstant(answer);
         }
         body.return_(kind);
@@ -103,6 +106,10 @@ final class MutantLoader extends TransformingClassLoader {
                         loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy"))
                     .invoke(null, seed, arbiter);
             }
+            case ENTITIES -> fight("withEntities", seed);
+            case DIVERGING_ENTITIES -> method(Chaos.class, "withEntities", long.class,
+                    loadClass(PROJECT_PACKAGE + "PartitionToleranceStrategy"))
+                .invoke(null, seed, loadClass(PROJECT_PACKAGE + "partition.Divergence").getConstructor().newInstance());
             case CRASH_OF_THREE -> method(Churn.class, "crashOfThree", long.class).invoke(null, seed);
         }
     }

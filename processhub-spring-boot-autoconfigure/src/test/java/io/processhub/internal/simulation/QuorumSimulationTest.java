@@ -99,10 +99,11 @@ class QuorumSimulationTest {
 
     /**
      * Return the mutants that need no {@link ScriptedScenario}.
-     * {@link VotingScenariosTest} covers the rest.
+     * {@link VotingScenariosTest} and {@link EntitySimulationTest} cover the rest.
      */
     static Stream<Mutant> mutantsForRandomRuns() {
-        return Arrays.stream(Mutant.values()).filter((mutant) -> mutant.scenario() == null);
+        return Arrays.stream(Mutant.values())
+            .filter((mutant) -> mutant.scenario() == null && !mutant.concernsEntities());
     }
 
     private static boolean isFound(MutantLoader loader, long seed) throws ReflectiveOperationException {

@@ -178,7 +178,7 @@ final class Settling {
      * Release quarantined children as an operator would, because random crashes can hit
      * the members of one child several times in a row. Return whether there were any.
      */
-    private boolean releaseQuarantined() {
+    boolean releaseQuarantined() {
         boolean found = false;
         for (SimNode node : this.simulation.alive()) {
             for (ChildRecord row : node.view().list(node.id(), "", Integer.MAX_VALUE)) {

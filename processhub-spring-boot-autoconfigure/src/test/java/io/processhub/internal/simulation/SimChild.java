@@ -4,6 +4,7 @@ import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated child instance whose state is a counter. */
 final class SimChild {
@@ -24,9 +25,21 @@ final class SimChild {
     /** Whether its claim is being transferred, or has been, while it still runs. */
     private boolean retiring;
 
+    private @Nullable SimEntity entity;
+
     SimChild(Effect.StartChild start) {
         this.start = start;
         this.claim = start.claim();
+    }
+
+    /** Let an entity take the place of the counter. */
+    void activate(SimEntity entity) {
+        this.entity = entity;
+        entity.open();
+    }
+
+    @Nullable SimEntity entity() {
+        return this.entity;
     }
 
     ChildKey key() {

@@ -12,6 +12,7 @@ import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ final class SimChildren {
     private final Map<ChildKey, SimChild> children = new TreeMap<>();
 
     private final Map<ChildKey, Instant> limits = new TreeMap<>();
+
+    /** The writers that an ended entity left with an unwritten state. */
+    private final Map<ChildKey, SimStateWriter> retainedWriters = new TreeMap<>();
 
     private long changes;
 
@@ -113,6 +117,14 @@ final class SimChildren {
         }
     }
 
+    Map<ChildKey, SimStateWriter> retainedWriters() {
+        return this.retainedWriters;
+    }
+
+    Instant limitOf(ChildKey key) {
+        return this.limits.getOrDefault(key, Instant.MAX);
+    }
+
     /** Record that another member may take the child from now on. */
     void retire(ChildKey key) {
         SimChild child = this.children.get(key);
@@ -136,7 +148,12 @@ final class SimChildren {
         if (old != null && this.simulation.bug() == null) {
             throw new AssertionError(this.node.name() + " started " + child.key() + " twice");
         }
-        this.scheduler.after(this.scheduler.millis(0, 50), () -> up(child));
+        if (EntityKeys.isEntity(child.key())) {
+            child.activate(new SimEntity(this.simulation, this.node, child));
+        }
+        else {
+            this.scheduler.after(this.scheduler.millis(0, 50), () -> up(child));
+        }
     }
 
     private void up(SimChild child) {
@@ -238,6 +255,11 @@ final class SimChildren {
         }
         child.stop();
         this.simulation.trace(stop.key(), this.node.name(), "stops " + child);
+        SimEntity entity = child.entity();
+        if (entity != null) {
+            entity.stop();
+            return;
+        }
         int longest = this.simulation.setup().isChildDifficult(0.02) ? 9000 : 100;
         if (longest > 5000) {
             this.scheduler.after(Duration.ofSeconds(5), () -> {

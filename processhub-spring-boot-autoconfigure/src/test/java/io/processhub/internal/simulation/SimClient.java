@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildError;
@@ -18,6 +19,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,9 @@ final class SimClient {
 
     /** The last acknowledged update of each child. */
     private final Map<ChildKey, Change> changes = new HashMap<>();
+
+    /** The receivers of the results of pending activations. */
+    private final Map<Long, Consumer<StartResult>> activating = new HashMap<>();
 
     private int lastChange;
 
@@ -131,6 +136,13 @@ final class SimClient {
         node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10)));
     }
 
+    /** Start an entity the way a call or a due alarm does. */
+    void activate(SimNode node, ChildKey key, Consumer<StartResult> result) {
+        this.activating.put(++this.requests, result);
+        node.signal(new CoordinatorInput.Start(this.requests, List.of(EntityKeys.spec(key)), List.of(), false,
+                Duration.ofSeconds(2), false, false));
+    }
+
     private record Change(long startId, int number) {
     }
 
@@ -181,6 +193,11 @@ final class SimClient {
     }
 
     void started(long request, StartResult result) {
+        Consumer<StartResult> activation = this.activating.remove(request);
+        if (activation != null) {
+            activation.accept(result);
+            return;
+        }
         this.completedCalls++;
         this.errors = result.errors();
         // A start that timed out may still take effect.

@@ -36,7 +36,13 @@ final class SimHandover {
             return;
         }
         child.freeze();
-        this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
+        SimEntity entity = child.entity();
+        if (entity != null) {
+            entity.stop();
+        }
+        else {
+            this.scheduler.after(this.scheduler.millis(0, 100), () -> export(child));
+        }
     }
 
     private void reject(SimChild child, boolean deferred) {

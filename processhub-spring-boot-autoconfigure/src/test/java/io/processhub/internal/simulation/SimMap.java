@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +161,8 @@ final class SimMap {
     private void checkGrants(boolean restored, @Nullable ChildRecord before, ChildRecord after) {
         checkCount(after);
         for (Claim claim : after.claims()) {
-            if (!isUnique(claim)) {
+            // An entity's epochs are ordered by its store, which outlasts the tombstone.
+            if (!isUnique(claim) || EntityKeys.isEntity(after.key())) {
                 continue;
             }
             boolean held = before != null && before.claims()
@@ -230,7 +232,8 @@ final class SimMap {
     private static void compare(ChildRecord row, RegistryView view, Instant expiredBefore, List<ChildRecord> newer,
             List<ChildKey> behind, List<ChildRecord> expired) {
         ChildRecord known = view.get(row.key());
-        boolean old = row.isSettled() && row.removedAt() < expiredBefore.toEpochMilli();
+        boolean old = row.isSettled()
+                && (row.removedAt() < expiredBefore.toEpochMilli() || EntityKeys.isEntity(row.key()));
         if (old && (known == null || !row.isNewerThan(known))) {
             expired.add(row);
         }

@@ -151,6 +151,18 @@ final class SimNetwork {
         }
     }
 
+    /** Send a call or its response, which may be lost or late, but is not duplicated. */
+    void transmit(SimNode from, SimNode to, Runnable arrival) {
+        if (this.lossy && !this.reliable && this.scheduler.chance(0.1)) {
+            return;
+        }
+        to.later(this.scheduler.millis(0, (!this.calm && this.scheduler.chance(0.02)) ? 3000 : 20), () -> {
+            if (to.side() == from.side() && !isCut(from, to)) {
+                arrival.run();
+            }
+        });
+    }
+
     private void deliver(SimNode from, String to, Message message) {
         SimNode node = this.nodes.apply(to);
         if (node == null || node.side() != from.side() || isCut(from, node)) {

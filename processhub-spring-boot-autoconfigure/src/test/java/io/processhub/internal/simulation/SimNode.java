@@ -152,6 +152,11 @@ final class SimNode {
         return Footprint.of(this.coordinator);
     }
 
+    /** Return the coordinator's fields, including the view, that have one of the keys. */
+    Set<String> retaining(List<ChildKey> keys) {
+        return Footprint.fieldsWith(this.coordinator, keys);
+    }
+
     /** Return a counter that increases whenever a child starts or its claim changes. */
     long changes() {
         return this.children.changes();
@@ -260,6 +265,28 @@ final class SimNode {
      */
     Duration leaseLeft() {
         return Duration.between(this.clock.now(), this.leaseEnd);
+    }
+
+    /** Return whether a child may work, which under a quorum strategy needs a lease. */
+    boolean hasLease(ChildKey key) {
+        return !this.simulation.setup().isQuorate() || isBefore(this.leaseEnd) && isBefore(this.children.limitOf(key));
+    }
+
+    /** Return the time by this member's clock. */
+    Instant now() {
+        return this.clock.now();
+    }
+
+    /** Run an action on this member after a delay and any pause, unless it has died. */
+    void later(Duration delay, Runnable action) {
+        this.scheduler.after(delay, () -> {
+            if (this.alive && this.paused) {
+                later(this.scheduler.millis(50, 100), action);
+            }
+            else if (this.alive) {
+                action.run();
+            }
+        });
     }
 
     private boolean isBefore(Instant end) {

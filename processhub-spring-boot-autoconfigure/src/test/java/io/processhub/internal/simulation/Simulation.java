@@ -52,6 +52,10 @@ final class Simulation {
 
     private final VoterSetTracker voterSets = new VoterSetTracker();
 
+    private final EntityAudit entityAudit = new EntityAudit();
+
+    private final SimEntityStore entityStore;
+
     private final SimSettings setup;
 
     private final Sides sides;
@@ -69,6 +73,7 @@ final class Simulation {
         this.client = new SimClient(this.setup.isQuorate());
         this.arbiter = new SimArbiter(this.scheduler,
                 this.setup.isArbitrated() ? this.setup.newClock() : SimClock.exact(this.scheduler));
+        this.entityStore = new SimEntityStore(this);
         this.exemptions = new Exemptions(this, this.scheduler);
         this.sides = new Sides(this, this.scheduler,
                 new SimMap(this, this.scheduler, bug, this.exemptions::onRecordLost));
@@ -119,6 +124,14 @@ final class Simulation {
 
     StateContinuityCheck stateCheck() {
         return this.stateCheck;
+    }
+
+    SimEntityStore entityStore() {
+        return this.entityStore;
+    }
+
+    EntityAudit entityAudit() {
+        return this.entityAudit;
     }
 
     VoterSetTracker voterSets() {

@@ -9,12 +9,12 @@
  * {@link Chaos} and {@link Churn} inject random faults into a {@link Simulation}, while
  * {@link ScriptedScenario} defines scripted scenarios. {@link Invariants} are checked
  * after every event, and an {@link ConvergenceAudit} checks the settled cluster at the
- * end of a run.
+ * end of a run. An {@link EntityRun} adds entities, their callers and their database.
  * <p>
  * Injected bugs verify that these checks work: a {@link Bug} breaks the simulated
- * environment, and a {@link Mutant} breaks the lease and voting protocol. Some mutants
- * are normally masked by another safeguard. Each of these has a scenario in which the
- * mutated rule is the only protection.
+ * environment, and a {@link Mutant} breaks the real classes. Some mutants are normally
+ * masked by another safeguard. Each of these has a scenario in which the mutated rule is
+ * the only protection.
  */
 @NullMarked
 package io.processhub.internal.simulation;

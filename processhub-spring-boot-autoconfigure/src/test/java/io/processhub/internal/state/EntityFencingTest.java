@@ -1,0 +1,75 @@
+package io.processhub.internal.state;
+
+import java.util.Objects;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests which members {@link DurableStateStore} lets write the entry of an entity. */
+class EntityFencingTest {
+
+    private static final ChildKey KEY = EntityKeys.of("wallet", "42");
+
+    private static final int ANN = 1;
+
+    private static final int BOB = Integer.MAX_VALUE - 1;
+
+    private @Nullable StoredState entry;
+
+    private StoredState send(int writer, long epoch, StateCommand command) {
+        this.entry = DurableStateStore.applyToEntity(command, this.entry, writer);
+        return DurableStateStore.entityResponse(new StateClaim(KEY, EntityKeys.START_ID, epoch), this.entry, writer);
+    }
+
+    private StoredState open(int writer, long epoch) {
+        return send(writer, epoch, new StateCommand.Open(new StateClaim(KEY, EntityKeys.START_ID, epoch)));
+    }
+
+    /** Write the writer's ID as the state, and return whether that is confirmed. */
+    private boolean saves(int writer, StoredState opened) {
+        StoredState state = new StoredState(EntityKeys.START_ID, opened.epoch(), opened.version() + 1,
+                new byte[] { (byte) writer });
+        StoredState response = send(writer, opened.epoch(), new StateCommand.Save(KEY, state));
+        return response.epoch() == state.epoch() && response.version() == state.version();
+    }
+
+    @Test
+    void anEpochBelongsToTheMemberThatOpenedItFirst() {
+        StoredState opened = open(ANN, 5);
+        assertThat(open(BOB, 5).epoch()).isGreaterThan(5);
+        assertThat(open(ANN, 5)).isEqualTo(opened);
+        assertThat(saves(ANN, opened)).isTrue();
+        StoredState next = open(BOB, 7);
+        assertThat(next.bytes()).containsExactly(ANN);
+        assertThat(saves(ANN, opened)).isFalse();
+        assertThat(saves(BOB, next)).isTrue();
+    }
+
+    @Test
+    void aStaleInstanceCannotWriteAfterTheEntryWasRemovedOrCreatedAgain() {
+        for (long epoch : new long[] { 4, 5 }) {
+            this.entry = null;
+            StoredState stale = open(BOB, 5);
+            send(ANN, 6, new StateCommand.Forget(KEY, open(ANN, 6).epoch()));
+            assertThat(saves(BOB, stale)).isFalse();
+            assertThat(this.entry).isNull();
+            assertThat(saves(ANN, open(ANN, epoch))).isTrue();
+            assertThat(saves(BOB, stale)).isFalse();
+            assertThat(Objects.requireNonNull(this.entry).bytes()).containsExactly(ANN);
+        }
+    }
+
+    @Test
+    void aDelayedRemovalLeavesAStateAlone() {
+        assertThat(saves(ANN, open(ANN, 5))).isTrue();
+        assertThat(send(ANN, 5, new StateCommand.Forget(KEY, 5)).bytes()).containsExactly(ANN);
+    }
+
+}

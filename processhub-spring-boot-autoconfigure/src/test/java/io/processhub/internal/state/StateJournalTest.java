@@ -1,0 +1,132 @@
+package io.processhub.internal.state;
+
+import java.time.Instant;
+import java.util.UUID;
+
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.state.StateJournal.Admission;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StateJournalTest {
+
+    private static final UUID KEY = new UUID(0, 1);
+
+    private static final Instant NOW = Instant.ofEpochSecond(1000);
+
+    private static final byte[] OLD = { 1 };
+
+    private static final byte[] NEW = { 2 };
+
+    private static final byte[] REPLY = { 3 };
+
+    private final StateJournal journal = new StateJournal(OLD);
+
+    private static Admission retry(StateJournal journal) {
+        return journal.admit(KEY, 50, true, NOW);
+    }
+
+    private Admission.Execute begin() {
+        return (Admission.Execute) this.journal.admit(KEY, 50, false, NOW);
+    }
+
+    @Test
+    void oneWriteHoldsTheStateTheAlarmAndTheReply() {
+        Admission.Execute call = begin();
+        this.journal.save(NEW);
+        this.journal.setAlarm(NOW);
+        assertThat(this.journal.finish(call, REPLY, false)).isNull();
+        StateJournal successor = new StateJournal(this.journal.takeStaged());
+        assertThat(this.journal.takeStaged()).isNull();
+        assertThat(successor.state()).isEqualTo(NEW);
+        assertThat(successor.alarm()).isEqualTo(NOW);
+        assertThat(((Admission.Replay) retry(successor)).reply()).isEqualTo(REPLY);
+        assertThat(successor.hasStaged()).as("a replay is confirmed again").isTrue();
+    }
+
+    @Test
+    void aWriteDuringACallHoldsItsKeyAndTheReplyIsStagedLater() {
+        Admission.Execute call = begin();
+        assertThat(retry(this.journal)).isInstanceOf(Admission.InProgress.class);
+        this.journal.save(NEW);
+        assertThat(retry(new StateJournal(this.journal.takeStaged()))).isInstanceOf(Admission.Unknown.class);
+        this.journal.finish(call, REPLY, false);
+        assertThat(retry(new StateJournal(this.journal.takeStaged()))).isInstanceOf(Admission.Replay.class);
+    }
+
+    @Test
+    void aCheckpointAndItsReplyNeedNoConfirmation() {
+        Admission.Execute call = begin();
+        this.journal.checkpoint(NEW);
+        assertThat(retry(new StateJournal(this.journal.finish(call, REPLY, false))))
+            .isInstanceOf(Admission.Replay.class);
+        assertThat(this.journal.hasStaged()).isFalse();
+    }
+
+    @Test
+    void aFailedCallIsRepeatedOnlyIfItChangedNothing() {
+        this.journal.finish(begin(), REPLY, true);
+        Admission.Execute call = begin();
+        this.journal.save(NEW);
+        this.journal.finish(call, REPLY, true);
+        assertThat(retry(this.journal)).isInstanceOf(Admission.Replay.class);
+    }
+
+    @Test
+    void aCallThatWasCutShortIsNotRepeatedIfItsUnsavedChangeIsExported() {
+        this.journal.finish(begin(), null, true);
+        assertThat(retry(new StateJournal(this.journal.export(NEW)))).isInstanceOf(Admission.Unknown.class);
+    }
+
+    @Test
+    void aCallThatWasCutShortIsRepeatedIfTheStateIsUnchanged() {
+        this.journal.finish(begin(), null, true);
+        assertThat(retry(new StateJournal(this.journal.checkpoint(OLD)))).isInstanceOf(Admission.Execute.class);
+    }
+
+    @Test
+    void aRetryIsNotExecutedIfItsReceiptMayHaveBeenEvicted() {
+        this.journal.finish(begin(), REPLY, false);
+        this.journal.admit(new UUID(0, 2), 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
+        assertThat(retry(this.journal)).isInstanceOf(Admission.Unknown.class);
+        assertThat(this.journal.admit(new UUID(0, 3), 51, true, NOW)).isInstanceOf(Admission.Execute.class);
+        assertThat(this.journal.admit(KEY, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
+    }
+
+    @Test
+    void anExportWritesOnlyWhatTheStoreLacks() {
+        assertThat(this.journal.export(OLD)).isNull();
+        assertThat(this.journal.export(NEW)).isEqualTo(NEW);
+        assertThat(this.journal.finish(begin(), REPLY, false)).isNull();
+        assertThat(retry(new StateJournal(this.journal.export(NEW)))).isInstanceOf(Admission.Replay.class);
+        assertThat(this.journal.export(NEW)).isNull();
+    }
+
+    @Test
+    void aHandledAlarmIsClearedUnlessTheCallbackSetItAgain() {
+        this.journal.setAlarm(NOW);
+        assertThat(this.journal.isAlarmDue(NOW.minusNanos(1))).isFalse();
+        assertThat(this.journal.isAlarmDue(NOW)).isTrue();
+        long before = this.journal.changes();
+        this.journal.setAlarm(NOW);
+        this.journal.alarmHandled(before);
+        assertThat(this.journal.alarm()).isEqualTo(NOW);
+        before = this.journal.changes();
+        this.journal.save(NEW);
+        this.journal.alarmHandled(before);
+        assertThat(this.journal.takeStaged()).isEqualTo(NEW);
+    }
+
+    @Test
+    void aDeletionStagesAnEmptyEntry() {
+        this.journal.finish(begin(), REPLY, false);
+        this.journal.setAlarm(NOW);
+        this.journal.delete();
+        byte[] staged = this.journal.takeStaged();
+        assertThat(staged).isNotNull();
+        assertThat(new StateJournal(staged).isEmpty()).isTrue();
+        assertThat(retry(new StateJournal(staged))).isInstanceOf(Admission.Execute.class);
+    }
+
+}
