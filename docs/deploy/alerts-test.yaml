@@ -256,3 +256,15 @@ tests:
         eval_time: 12m
         exp_samples:
           - {labels: '{alertname="ProcessHubSlow"}', value: 1}
+  - name: a run of a schedule does not end
+    interval: 1m
+    input_series:
+      - {series: 'processhub_schedule_overdue_seconds{job="feeds", hub="default", instance="a", schedule="report"}', values: '0+60x9'}
+      - {series: 'processhub_schedule_overdue_seconds{job="feeds", hub="default", instance="b", schedule="report"}', values: '0+0x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubScheduleOverdue"}', value: 1}

@@ -57,6 +57,10 @@ groups:
           and sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m] offset 5m)) > 0
         labels: {severity: warning}
         annotations: {summary: "State checkpoints or handovers are failing in hub {{ $labels.hub }}."}
+      - alert: ProcessHubScheduleOverdue
+        expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
+        labels: {severity: warning}
+        annotations: {summary: "The next run of schedule {{ $labels.schedule }} is more than 5 minutes late."}
       - alert: ProcessHubSlow
         expr: processhub_loop_lag_seconds > 0.3
         for: 5m

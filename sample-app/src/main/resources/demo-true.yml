@@ -6,3 +6,6 @@ processhub:
     - {id: demo-slow, type: uptime-monitor, args: {url: "self:/demo/slow", interval: 5s}, tags: [demo]}
     - {id: demo-flaky, type: uptime-monitor, args: {url: "self:/demo/flaky", interval: 3s}, tags: [demo]}
     - {id: demo-down, type: uptime-monitor, args: {url: "self:/demo/no-such-path", interval: 10s}, tags: [demo]}
+
+sample:
+  summary-cron: "0 * * * * *"       # one member logs a summary every minute; see MonitorSummary

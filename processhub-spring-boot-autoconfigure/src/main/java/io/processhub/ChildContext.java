@@ -27,6 +27,20 @@ public interface ChildContext<A extends @Nullable Object> {
     ChildKey key();
 
     /**
+     * Return the ID by which callers address this entity. Unlike {@link #key()}, it does
+     * not include the entity type.
+     * @return the entity ID
+     * @throws IllegalStateException if this child is not an entity
+     */
+    default String entityId() {
+        String[] parts = key().value().split("/", 3);
+        if (parts.length < 3 || !parts[0].equals("@entity")) {
+            throw new IllegalStateException("Child '" + key() + "' is not an entity");
+        }
+        return parts[2];
+    }
+
+    /**
      * Return the arguments from the child's spec.
      * @return the arguments, or {@code null} if the child takes none
      */

@@ -96,8 +96,9 @@ final class Architecture {
                 List.of("", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.map", "hazelcast.delivery"));
         table.put("durability", List.of("", "protocol", "runtime"));
         table.put("cloud", List.of("", "runtime", "hub"));
-        table.put("metrics", List.of("", "restart", "type", "state", "child", "hub"));
-        table.put("actuate", List.of("", "restart", "runtime", "child", "hub", "metrics"));
+        table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
+        table.put("metrics", List.of("", "restart", "type", "state", "child", "hub", "schedule"));
+        table.put("actuate", List.of("", "restart", "runtime", "child", "hub", "schedule", "metrics"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));

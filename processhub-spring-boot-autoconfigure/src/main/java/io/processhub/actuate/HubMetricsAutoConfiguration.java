@@ -6,6 +6,8 @@ import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.metrics.MeteredHubs;
 import io.processhub.internal.metrics.ObservedChildren;
+import io.processhub.internal.metrics.ScheduleMeters;
+import io.processhub.internal.schedule.HubSchedules;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,6 +36,12 @@ public final class HubMetricsAutoConfiguration {
         @Bean
         MeteredHubs processHubMeters(ObjectProvider<HubParts> hubs) {
             return new MeteredHubs(hubs.orderedStream().toList());
+        }
+
+        @Bean
+        ScheduleMeters processHubScheduleMeters(ObjectProvider<HubSchedules> schedules,
+                ObjectProvider<MeterRegistry> registry) {
+            return new ScheduleMeters(schedules, registry);
         }
 
     }

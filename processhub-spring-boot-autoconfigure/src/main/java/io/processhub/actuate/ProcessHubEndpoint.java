@@ -1,6 +1,7 @@
 package io.processhub.actuate;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildKey;
@@ -19,6 +20,7 @@ import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.RejectedRequestException;
 import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.Access;
@@ -45,7 +47,8 @@ public final class ProcessHubEndpoint {
 
     private static final int ACCEPTED = 202;
 
-    private static final List<String> PARTS = List.of("members", "children", "child", "moves", "ring", "plan");
+    private static final List<String> PARTS = List.of("members", "children", "child", "moves", "ring", "plan",
+            "schedules");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
@@ -97,7 +100,7 @@ public final class ProcessHubEndpoint {
      * values are shown
      * @param hub the ID of the hub
      * @param part one of "members", {@code children}, {@code child}, {@code moves},
-     * {@code ring} and {@code plan}
+     * {@code ring}, {@code plan} and {@code schedules}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
@@ -129,6 +132,7 @@ public final class ProcessHubEndpoint {
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
+            case "schedules" -> Map.of("schedules", ScheduleStatus.of(hub.operations()));
             default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                     "part: " + part + " (expected: one of " + PARTS + ")" + Suggestion.didYouMean(part, PARTS));
         };
@@ -152,10 +156,10 @@ public final class ProcessHubEndpoint {
      * @param hub the ID of the hub
      * @param operation one of {@code start}, {@code stop}, {@code restart}, {@code move},
      * {@code cordon}, {@code uncordon}, {@code weight}, {@code drain}, {@code
-     * pause-moves}, {@code resume-moves}, {@code rebalance} and {@code
+     * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger} and {@code
      * reset-cluster-size}
      * @param id the ID of the child ({@code start}, {@code stop}, {@code restart}, {@code
-     * move})
+     * move}), or the name of the schedule ({@code trigger})
      * @param member the boot ID or address of the destination ({@code move}), or of the
      * affected member, which defaults to this member ({@code cordon}, {@code uncordon},
      * {@code weight}, {@code drain})

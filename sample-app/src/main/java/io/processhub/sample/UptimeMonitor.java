@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildRecord;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.Role;
@@ -265,6 +266,11 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             }
         }
 
+    }
+
+    /** Return whether a child is a monitor, as opposed to the child of a schedule. */
+    public static boolean isMonitor(ChildRecord child) {
+        return child.spec().type().equals(TYPE);
     }
 
 }

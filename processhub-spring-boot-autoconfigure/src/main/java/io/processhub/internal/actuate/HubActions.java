@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildMoveException;
@@ -17,6 +18,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.util.StringUtils;
@@ -38,7 +40,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         @Nullable String tags) {
 
     private static final List<String> KNOWN = List.of("start", "stop", "restart", "move", "cordon", "uncordon",
-            "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size");
+            "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger");
 
     public Object act(String operation) {
         return switch (operation) {
@@ -54,6 +56,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             case "resume-moves" -> pauseMoves(false);
             case "rebalance" -> rebalance();
             case "reset-cluster-size" -> resetClusterSize();
+            case "trigger" -> trigger();
             default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND, "operation: " + operation
                     + " (expected: one of " + KNOWN + ")" + Suggestion.didYouMean(operation, KNOWN));
         };
@@ -118,6 +121,24 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         }
         this.hub.operations().restart(key.value());
         return Map.of("id", key.value(), "asked", ChildPage.Replica.of(row).getFirst().member());
+    }
+
+    private Object trigger() {
+        List<String> names = ScheduleStatus.names(this.hub.operations());
+        if (this.id == null) {
+            throw new IllegalArgumentException("id: not set (expected: the name of a schedule)");
+        }
+        if (!names.contains(this.id)) {
+            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
+                    "schedule '" + this.id + "': not found" + Suggestion.didYouMean(this.id, names));
+        }
+        try {
+            await(ScheduleStatus.trigger(this.hub.operations(), this.id));
+        }
+        catch (ChildCallException ex) {
+            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, String.valueOf(ex.getMessage()));
+        }
+        return Map.of("triggered", this.id);
     }
 
     private Object move() {

@@ -3,6 +3,8 @@ package io.processhub.internal.autoconfigure;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.schedule.HubSchedules;
+import io.processhub.internal.schedule.ScheduleChild;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;
 
@@ -19,7 +21,7 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(ProcessHubProperties.class)
 @Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, HubRegistrar.class,
         HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class, ChildEventListeners.class,
-        ChildScheduling.class })
+        ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
 public class HubConfiguration {
 
     @Bean

@@ -81,9 +81,10 @@ final class CallLanes implements CallReplies {
         long own = lane.pendingBytes().get();
         long total = this.pendingBytes.get();
         if (own > 0 && (own + size > this.maxPendingBytes / 2 || total + size > this.maxPendingBytes)) {
-            call.fail(Reason.OVERLOADED, "The call was rejected and not sent: " + total
-                    + " bytes of calls from this member, " + own
-                    + " of them to this child, await a response (processhub.calls.max-queued-size). Retry later.");
+            call.fail(Reason.OVERLOADED,
+                    "The call was rejected and not sent, because the pending calls reached "
+                            + "processhub.calls.max-queued-size (" + total + " bytes from this member, including " + own
+                            + " bytes for this child). Retry later.");
             return false;
         }
         lane.pendingBytes().addAndGet(size);

@@ -234,7 +234,8 @@ final class ActingClaim {
         }
         catch (RuntimeException | Error ex) {
             if (isLatest(claim)) {
-                log.warn("Child {} could not be promoted to the active replica with its state; restarting the child.",
+                log.warn(
+                        "Failed to restore the state of child {} while promoting it to the active replica. Restarting the child.",
                         this.spec.key(), ex);
                 this.executionState.fence();
                 this.executionState.stop();

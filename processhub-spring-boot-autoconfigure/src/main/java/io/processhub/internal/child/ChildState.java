@@ -527,8 +527,10 @@ public final class ChildState {
     void merge(byte[] theirs) {
         Binding used = this.binding;
         if (used == null) {
-            throw new ChildStateException(this.claim.key(), "the state of a duplicate instance cannot be merged and "
-                    + "is discarded, because this instance holds no state", null);
+            throw new ChildStateException(this.claim.key(),
+                    "the surviving copy of the child has no state to merge into, "
+                            + "so the state of the duplicate copy is discarded",
+                    null);
         }
         checkpoint(used.bean().merge(theirs));
         log.info("Child {} merged the state of its stopped duplicate instance.", this.claim.key());

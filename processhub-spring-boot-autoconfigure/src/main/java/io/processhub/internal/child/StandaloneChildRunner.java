@@ -148,7 +148,7 @@ public final class StandaloneChildRunner {
                 case CoordinatorInput.MoveRejected rejected ->
                     Threads.virtual("processhub-test-resume").start(() -> onMoveRejected(rejected.reason()));
                 case CoordinatorInput.ClaimSuperseded _ -> stopLater();
-                // A child with a run method is left to notice the loss of its lease.
+                // A child with a run method must detect the expired lease itself.
                 case CoordinatorInput.ChildFenced _ when !hasRun() -> stopLater();
                 default -> {
                 }

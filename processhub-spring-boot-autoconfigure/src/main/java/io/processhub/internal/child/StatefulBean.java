@@ -76,12 +76,11 @@ final class StatefulBean {
         }
         catch (ChildStateException ex) {
             if (!this.bean.beginsWithout(ex)) {
-                throw new ChildStateException(this.key,
-                        "the checkpoint cannot be read as " + this.type.state().getTypeName() + ": "
-                                + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
-                                + "; the checkpoint is retained until the child's class can read it, beginsWithout "
-                                + "returns true, or the child is stopped and started again",
-                        ex);
+                throw new ChildStateException(this.key, "the checkpoint cannot be read as "
+                        + this.type.state().getTypeName() + ": "
+                        + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
+                        + ". The checkpoint is retained. Deploy a version that can read it. To discard it, override "
+                        + "beginsWithout() to return true, or stop the child and start it again", ex);
             }
             log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}",
                     this.key, ex.getMessage());

@@ -39,8 +39,8 @@ final class ClaimDecisions {
     private final Duration retryDelay;
 
     /**
-     * How long the owners have to take over a child from a departed member. After that,
-     * the oldest member removes the departed member's claim.
+     * The time allowed for the new owners to take over a child from a departed member.
+     * After that, the oldest member removes the departed member's claim.
      */
     private final Duration freeClaimDelay;
 

@@ -54,12 +54,14 @@ final class HealthyChildren {
     }
 
     /**
-     * Return whether a suspect differs from the healthy children in one of these ways:
+     * Return whether a child that is suspected of crashing members differs from the
+     * healthy children in one of these ways:
      * <ul>
      * <li>No healthy child has its type.</li>
-     * <li>The healthy children of its type mostly share their arguments, and none has the
-     * suspect's.</li>
-     * <li>It was created recently, and after all healthy children of its type.</li>
+     * <li>Most healthy children of its type have identical arguments, and none has the
+     * same arguments as this child.</li>
+     * <li>It was created recently, and is newer than every healthy child of its
+     * type.</li>
      * </ul>
      * @param recentEpoch the smallest epoch of a child that counts as recently created
      */

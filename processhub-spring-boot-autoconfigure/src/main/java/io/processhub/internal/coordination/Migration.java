@@ -193,11 +193,11 @@ final class Migration {
         MemberId target = move.target();
         Member member = (target == null || this.member.isDraining() && this.moves.isUnresponsive(target)) ? null
                 : this.member.membership().findUp(target);
-        if (member != null && this.roles.movesHot(child.role())) {
+        if (member != null && this.roles.movesHot(child)) {
             this.toPrepare.computeIfAbsent(member.node(), (node) -> new ArrayList<>()).add(child.spec());
             this.member.later(this.strategies.migrationTimeout(), () -> onPrepareTimeout(key, move));
         }
-        else if (this.roles.handsOver(child.role())) {
+        else if (this.roles.handsOver(child)) {
             // Hand over the state without creating the bean in advance: the move is cold,
             // or the target already has a replica, is not known yet, or is unresponsive.
             freeze(child, move);
@@ -246,7 +246,7 @@ final class Migration {
         if (move == null || child == null || !this.moves.isPreparing(key, member)) {
             return;
         }
-        if (child.phase() == ChildPhase.RUNNING && this.roles.handsOver(child.role())) {
+        if (child.phase() == ChildPhase.RUNNING && this.roles.handsOver(child)) {
             // The move continues when the child has ended.
             freeze(child, move);
             return;
@@ -310,11 +310,11 @@ final class Migration {
     }
 
     private void leaveAnyway(LocalChild child, MoveQueue.Move move, String reason, boolean exportable) {
-        if (exportable && this.roles.handsOver(child.role())) {
+        if (exportable && this.roles.handsOver(child)) {
             freeze(child, move);
             return;
         }
-        if (this.roles.handsOver(child.role())) {
+        if (this.roles.handsOver(child)) {
             this.member.warn("Child " + child.key() + " cannot hand over its state, but this member is leaving. "
                     + "It will restart on another member from its last checkpoint, or without state. Reason: "
                     + reason);

@@ -216,7 +216,7 @@ final class Restarts {
      * possible.
      */
     void endOutdated(LocalChild child) {
-        if (child.mayFreeze() && this.roles.handsOver(child.role())) {
+        if (child.mayFreeze() && this.roles.handsOver(child)) {
             this.children.freeze(child, true);
         }
         else {

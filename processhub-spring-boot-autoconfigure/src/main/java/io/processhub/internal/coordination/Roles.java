@@ -10,7 +10,9 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
@@ -107,11 +109,13 @@ final class Roles {
 
     /**
      * Return whether a moving replica hands over its state. A child has only one state,
-     * which belongs to its sole replica or its single active replica.
+     * which belongs to its sole replica or its single active replica. Entities and
+     * schedules hand over under every strategy, so that two instances never overlap.
      */
-    boolean handsOver(Role role) {
-        return this.strategies.handsOver()
-                && (this.strategies.copies() == 1 || role == Role.ACTIVE && this.strategies.hasOneActive());
+    boolean handsOver(LocalChild child) {
+        boolean exclusive = EntityKeys.isEntity(child.key()) || ScheduleKeys.isSchedule(child.key().value());
+        return (exclusive || this.strategies.handsOver())
+                && (this.strategies.copies() == 1 || child.role() == Role.ACTIVE && this.strategies.hasOneActive());
     }
 
     /**
@@ -119,9 +123,9 @@ final class Roles {
      * several replicas may be active, it moves by hot swap only with handover, because
      * two instances would otherwise be active at once.
      */
-    boolean movesHot(Role role) {
+    boolean movesHot(LocalChild child) {
         boolean overlaps = this.strategies.copies() == 1 || !this.strategies.hasOneActive();
-        return this.strategies.isHot() && (overlaps || handsOver(role));
+        return this.strategies.isHot() && (overlaps || handsOver(child));
     }
 
     /** Return the claims whose holders have not left or died. */

@@ -32,6 +32,7 @@ import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.child.GuardedObserver;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.ShutdownFlag;
+import io.processhub.internal.child.VirtualThreadSchedulerTuner;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.protocol.CallMessage;
@@ -139,6 +140,8 @@ final class HubRun {
 
     private final LeaseDeadline lease;
 
+    private final ScheduleReconciler schedules;
+
     private @Nullable LoadMeter loadMeter;
 
     /**
@@ -206,7 +209,8 @@ final class HubRun {
             updateQuorumGuard(guard);
             performer.executeAll(effects);
         }, clock);
-
+        this.schedules = new ScheduleReconciler(self.application(), this.coordinator::members, this.view, this.requests,
+                this::isReady);
     }
 
     /**
@@ -220,6 +224,11 @@ final class HubRun {
             this.guardedSize = required;
             guard.require(required);
         }
+    }
+
+    /** Return whether this member may activate entities and start schedules. */
+    private boolean isReady() {
+        return this.upgraded && this.gate.isOpen() && this.coordinator.quorum().held();
     }
 
     private boolean isClaimed(ChildKey key) {
@@ -269,7 +278,7 @@ final class HubRun {
         }
         this.threads.open();
         this.loop.start();
-        this.entities.open(() -> this.upgraded && this.gate.isOpen() && this.coordinator.quorum().held());
+        this.entities.open(this::isReady);
         Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
         if (!Polling.await(() -> this.coordinator.registry().firstSync().isComplete() || !this.gate.isOpen(),
                 FIRST_SYNC_TIMEOUT)) {
@@ -281,6 +290,7 @@ final class HubRun {
             // has no other way to find its children.
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
+        VirtualThreadSchedulerTuner.INSTANCE.add(this.schedules);
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
             this.loadMeter = new LoadMeter(this.hubId, sampling, this::shareOfChildren, this::post);
@@ -368,6 +378,7 @@ final class HubRun {
             this.loadMeter.close();
         }
         this.entities.close();
+        VirtualThreadSchedulerTuner.INSTANCE.remove(this.schedules);
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);

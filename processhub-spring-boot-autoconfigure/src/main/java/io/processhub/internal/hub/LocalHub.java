@@ -31,6 +31,7 @@ import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.protocol.Message.Operate.Operation;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.MachineFingerprint;
@@ -58,6 +59,8 @@ public final class LocalHub implements Hub {
 
     private final LongFunction<HubRun> runs;
 
+    private final ChildTypes types;
+
     private final Calls calls;
 
     private final SourceRefreshes refreshes;
@@ -82,10 +85,22 @@ public final class LocalHub implements Hub {
         this.hubId = settings.hubId();
         this.calls = new CallProxies(this, types);
         this.cluster = cluster;
-        this.runs = (number) -> new HubRun(number, settings, boot(settings, cluster, weight, labels, application),
-                cluster, map, states, types, guard, arbiter, listener, observer, execution);
+        this.types = types;
+        this.runs = (number) -> new HubRun(number, settings,
+                boot(settings, cluster, weight, labels, withSchedules(application, types)), cluster, map, states, types,
+                guard, arbiter, listener, observer, execution);
         this.run = this.runs.apply(0);
         this.refreshes = new SourceRefreshes(this, cluster, this::sources);
+    }
+
+    /** Add the types of the schedules, which are found only after this hub is created. */
+    private static Member.Application withSchedules(Member.Application application, ChildTypes types) {
+        return !hasSchedules(types) ? application : new Member.Application(application.name(), application.version(),
+                Set.copyOf(types.names()), application.sources(), application.children(), application.since());
+    }
+
+    private static boolean hasSchedules(ChildTypes types) {
+        return types.names().stream().anyMatch(ScheduleKeys::isSchedule);
     }
 
     /** Describe this member with a boot ID that has never been used. */
@@ -120,6 +135,9 @@ public final class LocalHub implements Hub {
         if (this.begun) {
             before = requireEnded(this.run);
             this.run = this.runs.apply(this.runCount++);
+        }
+        else if (hasSchedules(this.types)) {
+            this.run = this.runs.apply(0);
         }
         this.begun = true;
         this.run.start(before, waits, this.refreshes);

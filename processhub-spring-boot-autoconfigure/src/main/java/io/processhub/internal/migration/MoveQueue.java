@@ -32,7 +32,7 @@ public final class MoveQueue {
     /** How many children may move to a member before any of them is running there. */
     private static final int INITIAL_LIMIT = 1;
 
-    /** How many more children may move to a member for each that is running there. */
+    /** How many more children may move to a member per child that already runs there. */
     private static final int GROWTH = 2;
 
     /**

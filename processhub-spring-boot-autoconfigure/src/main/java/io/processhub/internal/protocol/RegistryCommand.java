@@ -137,11 +137,12 @@ public sealed interface RegistryCommand {
      * demotes the previously active replica.
      *
      * @param expectedEpoch the epoch of the record on which the decision was based
-     * @param downHolders the holders whose claims are no longer valid, or are released by
-     * this command
+     * @param downHolders the members whose claims have become invalid or will be released
+     * by this command
      * @param member the member that becomes active
-     * @param minEpoch the minimum epoch of its claim
-     * @param error the error text of its claim, or {@code null} to leave it unchanged
+     * @param minEpoch the minimum epoch of the promoted member's claim
+     * @param error the error text of the promoted member's claim, or {@code null} to
+     * leave it unchanged
      */
     record Promote(ChildKey key, long expectedEpoch, Set<MemberId> downHolders, MemberId member, long minEpoch,
             @Nullable String error) implements RegistryCommand {

@@ -55,9 +55,9 @@ final class EvictedMembers {
     }
 
     /**
-     * Return whether a former voter that is not among the given voters is expected back.
-     * If only one voter remains, the former voter is expected for longer, because one
-     * more failure would stop all children.
+     * Return whether a former voter that is not among the given voters left so recently
+     * that it may still return. The time window is longer if only one voter remains,
+     * because one more failure would stop all children.
      */
     boolean isAnyExpected(Collection<MemberId> voters) {
         Duration window = (voters.size() == 1) ? this.outage : this.times.duration().multipliedBy(EXPECTED_LEASES);

@@ -13,7 +13,7 @@ import io.processhub.internal.protocol.StrategyGuard;
  *
  * @param strategy the strategy that propagates changes to other members
  * @param guard reports the exceptions that the strategy throws
- * @param retryDelay the fallback for intervals
+ * @param retryDelay the interval to use if the strategy fails to return one
  */
 public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGuard guard, Duration retryDelay) {
 

@@ -2,9 +2,10 @@ package io.processhub.internal.type;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -16,6 +17,7 @@ import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
@@ -36,6 +38,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -67,7 +70,11 @@ public final class SpringChildTypes
 
     private final @Nullable ChildScheduling scheduling;
 
-    private final SortedMap<String, ChildType> types = new TreeMap<>();
+    private final SortedMap<String, ChildType> types = new ConcurrentSkipListMap<>();
+
+    private final String hubName;
+
+    private final List<String> hubNames;
 
     /**
      * Find the child types of a hub, including those in parent contexts, without creating
@@ -82,6 +89,8 @@ public final class SpringChildTypes
      */
     public SpringChildTypes(ConfigurableListableBeanFactory beans, String hub, List<String> hubs, int maxMessageSize) {
         this.beans = beans;
+        this.hubName = hub;
+        this.hubNames = List.copyOf(hubs);
         this.listeners = localBean(beans, ChildEventListeners.class);
         this.scheduling = localBean(beans, ChildScheduling.class);
         this.customizers = beans.getBeanProvider(ChildSpecCustomizer.class);
@@ -192,6 +201,25 @@ public final class SpringChildTypes
         }
     }
 
+    /**
+     * Add a child type for a bean of the library that has no {@link HubProcess}
+     * annotation. Must be called before the hub starts.
+     */
+    public void addInternal(String name, String beanName) {
+        add(ChildType.of(AnnotationUtils.synthesizeAnnotation(Map.of("value", name), HubProcess.class, null), beanName,
+                Objects.requireNonNull(this.beans.getType(beanName, false)), this.beans));
+    }
+
+    /** Return the name by which annotations refer to this hub. */
+    public String hubName() {
+        return this.hubName;
+    }
+
+    /** Return the names of all hubs of the application, including disabled ones. */
+    public List<String> hubNames() {
+        return this.hubNames;
+    }
+
     @Override
     public List<String> names() {
         return List.copyOf(this.types.keySet());
@@ -234,6 +262,10 @@ public final class SpringChildTypes
         }
         if (EntityKeys.isEntity(spec.key())) {
             throw new InvalidArgsException("IDs that begin with " + EntityKeys.PREFIX + " are reserved for entities");
+        }
+        if (ScheduleKeys.isSchedule(spec.key().value()) || ScheduleKeys.isSchedule(spec.type())) {
+            throw new InvalidArgsException(
+                    "IDs and types that begin with " + ScheduleKeys.PREFIX + " are reserved for schedules");
         }
         return this.args.encode(spec.args(), type.argsType());
     }

@@ -91,9 +91,11 @@ final class Bank implements AutoCloseable {
         List<String> settings = new ArrayList<>(List.of("spring.main.banner-mode=off",
                 "logging.level.io.processhub=info", "processhub.cluster.name=" + this.cluster.name(),
                 "processhub.cluster.port=" + memberPort(member), "spring.datasource.url=" + this.postgres.url(),
-                "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
-                "processhub.partition-tolerance.strategy=" + System.getProperty("bank.strategy", "majority-quorum"),
-                "processhub.partition-tolerance.majority-quorum.initial-cluster-size=3"));
+                "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always"));
+        if (this.properties.stream().noneMatch((property) -> property.contains("partition-tolerance"))) {
+            settings.add("processhub.partition-tolerance.strategy=majority-quorum");
+            settings.add("processhub.partition-tolerance.majority-quorum.initial-cluster-size=3");
+        }
         settings.addAll(this.properties);
         return TestJvm.start(BankMember.class, options, List.of(),
                 this.logs.resolve("start-" + this.starts++ + "-member-" + member + ".log"),

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
@@ -21,7 +22,9 @@ import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.HubScheduled;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.ScheduledRun;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.test.NetworkSwitch;
 
@@ -30,6 +33,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A member in its own JVM. It executes one command per line from a loopback socket. */
@@ -136,13 +140,31 @@ final class BankMember {
 
     }
 
+    /** Records each run outside the hub. Each bean of this class is one schedule. */
+    record Ticker(JdbcTemplate jdbc) {
+
+        @HubScheduled(name = "tick-#{@numbers.incrementAndGet()}", cron = "* * * * * *")
+        void tick(ScheduledRun run) {
+            this.jdbc.update("insert into ticks values (?, ?, ?, ?)", run.name(), run.scheduledTime().toEpochMilli(),
+                    System.currentTimeMillis(), run.epoch());
+        }
+
+        static void register(GenericApplicationContext context) {
+            context.registerBean("numbers", AtomicInteger.class);
+            for (int i = 0; i < Integer.getInteger("bank.schedules", 0); i++) {
+                context.registerBean("ticker-" + i, Ticker.class);
+            }
+        }
+
+    }
+
     static void main(String[] arguments) throws IOException {
         // The member must not outlive a test JVM that is killed.
         ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         NetworkSwitch network = new NetworkSwitch(List.of(System.getProperty("bank.members").split(",")));
         ConfigurableApplicationContext context = new SpringApplicationBuilder(BankMember.class)
             .web(WebApplicationType.NONE)
-            .initializers(network::install)
+            .initializers(network::install, (starting) -> Ticker.register((GenericApplicationContext) starting))
             .run(arguments);
         try (ServerSocket server = new ServerSocket(Integer.getInteger("bank.port"), 200,
                 InetAddress.getLoopbackAddress())) {

@@ -14,6 +14,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -53,6 +54,12 @@ class EntityStartupClusterTest {
     void invalidSettingFailsTheStartup(String property, String message) {
         assertThatException().isThrownBy(() -> this.applications.start(Wallets.class, property))
             .withStackTraceContaining(message);
+    }
+
+    @Test
+    void entityKnowsItsIdInItsConstructor() {
+        ProcessHubTemplate hub = this.applications.start(WithId.class).getBean(ProcessHubTemplate.class);
+        assertThat(hub.entity(Identified.class, "EUR/USD").id()).isEqualTo("EUR/USD");
     }
 
     @Test
@@ -136,6 +143,34 @@ class EntityStartupClusterTest {
         @Override
         public long getAsLong() {
             return threads.size();
+        }
+
+    }
+
+    interface Identified {
+
+        String id();
+
+    }
+
+    @PlainApplication
+    @Import(Quote.class)
+    static class WithId {
+
+    }
+
+    @HubProcess(value = "quote", idleTimeout = "1m")
+    static class Quote implements Identified {
+
+        private final String id;
+
+        Quote(ChildContext<Void> child) {
+            this.id = child.entityId();
+        }
+
+        @Override
+        public String id() {
+            return this.id;
         }
 
     }

@@ -72,7 +72,7 @@ class UnreadableStateTest {
         assertThatExceptionOfType(ChildStateException.class).isThrownBy(() -> begin(new Counting(false)))
             .withMessageContaining("cannot be read as " + Count.class.getName())
             .withMessageContaining("many")
-            .withMessageContaining("the checkpoint is retained until");
+            .withMessageContaining("The checkpoint is retained");
         assertThat(new String(Objects.requireNonNull(storedBytes()), StandardCharsets.UTF_8))
             .isEqualTo(OF_ANOTHER_VERSION);
     }

@@ -21,8 +21,8 @@ class SimulationTest {
     /**
      * Seeds that detected each bug previously. The search starts there only to save time.
      */
-    private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 69, Bug.NO_TOMBSTONES, 81,
-            Bug.STALE_EXIT, 65, Bug.PROMOTED_WITHOUT_EPOCH_CHECK, 25, Bug.LATER_SPEC_LOST, 12);
+    private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 150, Bug.NO_TOMBSTONES, 135,
+            Bug.STALE_EXIT, 69, Bug.PROMOTED_WITHOUT_EPOCH_CHECK, 25, Bug.LATER_SPEC_LOST, 188);
 
     @Test
     void everyChildRunsOnceAfterOverlappingFaults() {

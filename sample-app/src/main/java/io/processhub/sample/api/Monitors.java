@@ -25,6 +25,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.sample.History;
 import io.processhub.sample.Pausable;
+import io.processhub.sample.UptimeMonitor;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
@@ -90,10 +91,10 @@ final class Monitors {
     }
 
     private Stream<ChildRecord> list(@Nullable String tag, String after, int limit) {
-        if (tag == null) {
-            return this.hub.children(Scope.GLOBAL, after, limit).stream();
-        }
-        return this.hub.withTag(tag).stream().filter((row) -> row.key().value().compareTo(after) > 0).limit(limit);
+        // Read one more, because the page may include the child of the summary schedule.
+        Stream<ChildRecord> rows = (tag == null) ? this.hub.children(Scope.GLOBAL, after, limit + 1).stream()
+                : this.hub.withTag(tag).stream().filter((row) -> row.key().value().compareTo(after) > 0);
+        return rows.filter(UptimeMonitor::isMonitor).limit(limit);
     }
 
     /**
@@ -104,6 +105,7 @@ final class Monitors {
         long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
         while (true) {
             ChildRecord row = this.hub.find(checked(id))
+                .filter(UptimeMonitor::isMonitor)
                 .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
             History found = this.results.of(List.of(row)).get(id);
             if (found != null || !runs(row)) {
@@ -133,7 +135,7 @@ final class Monitors {
 
     /** Pause or resume a monitor, wherever it runs. */
     void pause(String id, boolean on) {
-        if (this.hub.find(checked(id)).isEmpty()) {
+        if (this.hub.find(checked(id)).filter(UptimeMonitor::isMonitor).isEmpty()) {
             throw Problems.notFound("Monitor '" + id + "' does not exist");
         }
         Pausable monitor = this.hub.client(Pausable.class, id);

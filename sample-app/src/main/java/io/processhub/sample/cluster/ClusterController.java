@@ -11,6 +11,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
+import io.processhub.sample.UptimeMonitor;
 import io.processhub.sample.api.MonitorResults;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class ClusterController {
 
     @GetMapping("/cluster")
     ClusterView cluster() {
-        List<ChildRecord> rows = this.hub.children();
+        List<ChildRecord> rows = this.hub.children().stream().filter(UptimeMonitor::isMonitor).toList();
         Map<MemberId, Long> counts = rows.stream()
             .flatMap((row) -> row.claims().stream())
             .map(Claim::member)

@@ -12,6 +12,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
 import io.processhub.Role;
+import io.processhub.sample.UptimeMonitor;
 import io.processhub.sample.api.MonitorResults;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,7 @@ record MapView(boolean alive, Quorum quorum, List<Segment> segments, int monitor
         MemberId self = hub.localMember().id();
         Map<MemberId, Segment> segments = new LinkedHashMap<>();
         hub.members().forEach((member) -> segments.put(member.id(), Segment.of(member, member.id().equals(self))));
-        List<ChildRecord> rows = hub.children();
+        List<ChildRecord> rows = hub.children().stream().filter(UptimeMonitor::isMonitor).toList();
         List<Dot> dots = new ArrayList<>();
         for (ChildRecord row : rows) {
             String id = row.key().value();

@@ -1,0 +1,42 @@
+package io.processhub.internal.protocol;
+
+import java.time.Duration;
+
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.RestartPolicy;
+
+/**
+ * Maps schedules to children. Each schedule is a child type of its own, so that it runs
+ * only on members that have its method. The type and the child's ID are both
+ * {@code @schedule/name}.
+ */
+public final class ScheduleKeys {
+
+    public static final String PREFIX = "@schedule/";
+
+    public static final String TAG = "processhub.schedule";
+
+    /** The metadata entry that names the application that declares the schedule. */
+    public static final String APPLICATION = "processhub.application";
+
+    /** How long a run may take to end when its member shuts down. */
+    private static final Duration SHUTDOWN = Duration.ofSeconds(20);
+
+    private ScheduleKeys() {
+    }
+
+    /** Return whether a child type is that of a schedule. */
+    public static boolean isSchedule(String type) {
+        return type.startsWith(PREFIX);
+    }
+
+    public static ChildSpec spec(String type, String application) {
+        return ChildSpec.of(type, type, Json.NULL)
+            .restart(RestartPolicy.DEFAULT)
+            .shutdown(SHUTDOWN)
+            .tag(TAG)
+            .metadata(APPLICATION, application);
+    }
+
+}

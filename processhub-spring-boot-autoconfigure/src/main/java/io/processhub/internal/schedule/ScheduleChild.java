@@ -1,0 +1,196 @@
+package io.processhub.internal.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.Handover;
+import io.processhub.MessageReceiver;
+import io.processhub.Role;
+import io.processhub.ScheduledRun;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.schedule.ScheduleState.Outcome;
+import io.processhub.internal.schedule.ScheduleState.Run;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.annotation.Scope;
+
+/**
+ * The child that runs one schedule. It accepts the messages {@link #STATUS} and
+ * {@link #TRIGGER}.
+ */
+@Scope("prototype")
+public final class ScheduleChild implements ChildProcess<Void>, Handover<ScheduleState>, MessageReceiver<String> {
+
+    static final String STATUS = "status";
+
+    static final String TRIGGER = "trigger";
+
+    private static final Logger log = EscapingLogger.of(ScheduleChild.class);
+
+    /** The longest sleep, so that the child notices a trigger or a step of the clock. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    private static final int MAX_ERROR_LENGTH = 500;
+
+    private final Schedule schedule;
+
+    private final ScheduleStats stats;
+
+    private final InstantSource clock;
+
+    private final BeanFactory beans;
+
+    private final AtomicReference<@Nullable Instant> triggeredAt = new AtomicReference<>();
+
+    private volatile @Nullable ScheduleState state;
+
+    ScheduleChild(ChildContext<Void> child, HubSchedules schedules, BeanFactory beans) {
+        HubSchedules.Entry entry = schedules.entry(child.key().value());
+        this.schedule = entry.schedule();
+        this.stats = entry.stats();
+        this.clock = schedules.clock();
+        this.beans = beans;
+    }
+
+    @Override
+    public void run(ChildContext<Void> child) throws InterruptedException {
+        while (child.isActive()) {
+            child.sleep((child.role() == Role.ACTIVE) ? step(child) : POLL_INTERVAL);
+        }
+    }
+
+    /**
+     * Do what is due, and return how long to sleep. {@code ThreadActivity} recognizes
+     * this method by its name.
+     */
+    private Duration step(ChildContext<Void> child) {
+        Timetable timetable = this.schedule.timetable();
+        Instant now = this.clock.instant();
+        String member = child.member().value();
+        ScheduleState current = ScheduleState.of(this.state, timetable, now);
+        this.stats.expect(current.nextRun());
+        ScheduleState before = current;
+        Run unfinished = current.running();
+        if (unfinished != null) {
+            boolean repeat = this.schedule.annotation().repeatInterrupted();
+            log.warn("The run of schedule {} for {} was interrupted on {}. {}", this.schedule.name(),
+                    unfinished.scheduledTime(), unfinished.member(),
+                    repeat ? "Repeating it." : "It is not repeated, because repeatInterrupted is not set.");
+            this.stats.record(Outcome.INTERRUPTED, 0);
+            current = current.end(unfinished, Outcome.INTERRUPTED, null, timetable, now);
+            current = repeat ? current.start(unfinished.scheduledTime(), now, member) : current;
+        }
+        else if (!current.nextRun().isAfter(now)) {
+            current = current.advance(timetable, this.schedule.annotation().missed(), now, member);
+        }
+        else {
+            Instant triggered = this.triggeredAt.getAndSet(null);
+            current = (triggered != null) ? current.start(triggered, now, member) : current;
+        }
+        if (current == this.state) {
+            Duration left = Duration.between(now, current.nextRun());
+            return (left.compareTo(POLL_INTERVAL) < 0) ? left : POLL_INTERVAL;
+        }
+        save(child, current);
+        if (!child.isActive()) {
+            // A stop began during the write, so leave the run to the successor.
+            save(child, before);
+        }
+        else if (current.running() != null) {
+            execute(child, current, current.running());
+        }
+        return Duration.ZERO;
+    }
+
+    private void save(ChildContext<Void> child, ScheduleState next) {
+        child.saveAndWait(next);
+        this.state = next;
+        this.stats.expect(next.nextRun());
+    }
+
+    private void execute(ChildContext<Void> child, ScheduleState started, Run run) {
+        long begin = System.nanoTime();
+        String error = null;
+        CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child, new AtomicBoolean());
+        try {
+            this.schedule.invoke(this.beans, current);
+            if (current.stopped().get()) {
+                // The stored state still names this run, so the successor reports it as
+                // interrupted.
+                return;
+            }
+        }
+        catch (Throwable ex) {
+            if (!child.isActive()) {
+                log.debug("The run of schedule {} was interrupted.", this.schedule.name(), ex);
+                return;
+            }
+            log.error("The run of schedule {} for {} failed. The next run is not affected.", this.schedule.name(),
+                    run.scheduledTime(), ex);
+            String text = FailureText.withRoot(ex);
+            error = text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+        }
+        finally {
+            // A stop is also visible through isActive(), and an interrupt that the method
+            // left behind must not end the child.
+            Thread.interrupted();
+        }
+        Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
+        this.stats.record(outcome, System.nanoTime() - begin);
+        save(child, started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant()));
+    }
+
+    /** Return the stored state, or null if the first write is still pending. */
+    @Override
+    public @Nullable ScheduleState receive(String message) {
+        if (message.equals(TRIGGER)) {
+            this.triggeredAt.compareAndSet(null, this.clock.instant());
+        }
+        return this.state;
+    }
+
+    @Override
+    public boolean readyToMove() {
+        return exportState().running() == null && this.triggeredAt.get() == null;
+    }
+
+    @Override
+    public ScheduleState exportState() {
+        return Objects.requireNonNullElseGet(this.state,
+                () -> ScheduleState.of(null, this.schedule.timetable(), this.clock.instant()));
+    }
+
+    @Override
+    public void importState(ScheduleState stored) {
+        this.state = stored;
+    }
+
+    /** The flag records whether the method has been told to stop. */
+    private record CurrentRun(String name, Instant scheduledTime, ChildContext<Void> child,
+            AtomicBoolean stopped) implements ScheduledRun {
+
+        @Override
+        public long epoch() {
+            return this.child.epoch();
+        }
+
+        @Override
+        public boolean isActive() {
+            if (!this.child.isActive() || this.child.role() != Role.ACTIVE) {
+                this.stopped.set(true);
+            }
+            return !this.stopped.get();
+        }
+
+    }
+
+}

@@ -1,0 +1,77 @@
+package io.processhub.internal.schedule;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.processhub.ChildRecord;
+import io.processhub.Member;
+import io.processhub.ProcessHubException;
+import io.processhub.ProcessHubOperations;
+import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.schedule.ScheduleState.Run;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A schedule as operators see it.
+ *
+ * @param member the member that runs it
+ * @param schedule its timetable on that member
+ * @param unavailable why its child did not respond; the times are then unknown
+ */
+public record ScheduleStatus(String name, @Nullable String member, @Nullable String schedule, @Nullable Instant nextRun,
+        @Nullable Run running, @Nullable Run lastRun, @Nullable String unavailable) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** Ask all schedules of a hub, including those that only other members declare. */
+    public static List<ScheduleStatus> of(ProcessHubOperations hub) {
+        return records(hub).map((record) -> ask(hub, record)).toList().stream().map(CompletableFuture::join).toList();
+    }
+
+    public static List<String> names(ProcessHubOperations hub) {
+        return records(hub).map(ScheduleStatus::nameOf).toList();
+    }
+
+    private static Stream<ChildRecord> records(ProcessHubOperations hub) {
+        return hub.withTag(ScheduleKeys.TAG).stream().filter((record) -> ScheduleKeys.isSchedule(record.spec().type()));
+    }
+
+    private static String nameOf(ChildRecord record) {
+        return record.spec().type().substring(ScheduleKeys.PREFIX.length());
+    }
+
+    /** Request one extra run. The future completes when the child has accepted it. */
+    public static CompletableFuture<?> trigger(ProcessHubOperations hub, String name) {
+        return hub.ask(ScheduleKeys.PREFIX + name, ScheduleChild.TRIGGER, ScheduleState.class);
+    }
+
+    private static CompletableFuture<ScheduleStatus> ask(ProcessHubOperations hub, ChildRecord record) {
+        String name = nameOf(record);
+        String member = record.active().map((claim) -> claim.member().value()).orElse(null);
+        CompletableFuture<ScheduleState> reply;
+        try {
+            reply = hub.ask(record.key().value(), ScheduleChild.STATUS, ScheduleState.class, TIMEOUT);
+        }
+        catch (ProcessHubException ex) {
+            reply = CompletableFuture.failedFuture(ex);
+        }
+        return reply.handle((state, failure) -> (failure == null && state != null)
+                ? new ScheduleStatus(name, member, state.schedule(), state.nextRun(), state.running(), state.lastRun(),
+                        null)
+                : new ScheduleStatus(name, member, null, null, null, null, describe(hub, member, failure)));
+    }
+
+    private static String describe(ProcessHubOperations hub, @Nullable String member, @Nullable Throwable failure) {
+        if (hub.members()
+            .stream()
+            .anyMatch((other) -> other.status() == Member.Status.DRAINING && other.id().value().equals(member))) {
+            return "The schedule's member is shutting down, and may still be finishing a run";
+        }
+        return (failure != null) ? FailureText.withRoot(failure) : "The schedule is starting";
+    }
+
+}

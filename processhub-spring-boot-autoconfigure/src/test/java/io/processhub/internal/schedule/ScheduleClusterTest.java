@@ -1,0 +1,297 @@
+package io.processhub.internal.schedule;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+
+import io.processhub.HubScheduled;
+import io.processhub.HubScheduled.Missed;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubEvent;
+import io.processhub.ScheduledRun;
+import io.processhub.internal.schedule.ScheduleState.Outcome;
+import io.processhub.internal.schedule.ScheduleState.Run;
+import io.processhub.support.TestApplications;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Schedules on real members whose clock the test controls. */
+class ScheduleClusterTest {
+
+    private static final String EVERY_MINUTE = "cron=0 * * * * *";
+
+    private static final String JOB = "@schedule/job";
+
+    private static Jobs jobs;
+
+    @AutoClose
+    private final ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        .properties("spring.main.web-application-type=none");
+
+    @BeforeEach
+    void reset() {
+        jobs = new Jobs("2027-01-10T12:00:30Z");
+    }
+
+    private void awaitNext(String name, String time) {
+        Jobs.awaitNext(this.cluster.hub(), name, time);
+    }
+
+    private void advance(long seconds) {
+        jobs.clock.advance(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void eachPolicyHandlesMissedRuns() {
+        this.cluster.properties(EVERY_MINUTE, "policies=0 * * * * *").start(2);
+        Stream.of("job", "skip", "all").forEach((name) -> awaitNext(name, "12:01"));
+        advance(180);
+        Stream.of("job", "skip", "all").forEach((name) -> awaitNext(name, "12:04"));
+        advance(35);
+        Stream.of("job", "skip", "all").forEach((name) -> awaitNext(name, "12:05"));
+        assertThat(jobs.times("skip")).containsExactly("12:04");
+        assertThat(jobs.times("job")).containsExactly("12:03", "12:04");
+        assertThat(jobs.times("all")).containsExactly("12:01", "12:02", "12:03", "12:04");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "2027-03-27T23:00:00Z, 01:00, 03-29T00:30", "2027-10-30T23:00:00Z, 00:30, 11-01T01:30" })
+    void nightlyJobRunsOnceWhenDaylightSavingTimeChanges(String start, String run, String next) {
+        jobs = new Jobs(start);
+        this.cluster.properties("cron=0 30 2 * * *").start(1);
+        awaitNext("job", run);
+        for (int step = 0; step < 8; step++) {
+            advance(1800);
+            await().until(() -> Jobs.status(this.cluster.hub(), "job").nextRun().isAfter(jobs.clock.instant()));
+        }
+        awaitNext("job", next);
+        assertThat(jobs.times("job")).containsExactly(run);
+    }
+
+    @Test
+    void memberWhoseClockIsOffNeitherRepeatsNorLosesARun() {
+        this.cluster.properties(EVERY_MINUTE);
+        TestMember correct = this.cluster.join();
+        TestMember behind = this.cluster.join("skew=-30s");
+        moveTo(correct);
+        advance(40);
+        awaitNext("job", "12:02");
+        // For this member, 12:01 is still in the future.
+        moveTo(behind);
+        advance(25);
+        awaitNext("job", "12:02");
+        advance(40);
+        // For this member, 12:02 has already passed.
+        moveTo(correct);
+        awaitNext("job", "12:03");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+    }
+
+    private void moveTo(TestMember member) {
+        if (this.cluster.awaitRunning(JOB) != member) {
+            member.hub().move(JOB, member.hub().localMember().id()).join();
+        }
+        await().until(() -> member.runs(JOB));
+    }
+
+    @Test
+    void failedRunIsRecordedAndTheNextOneHappens() {
+        jobs.body = (_) -> {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("out of paper");
+        };
+        this.cluster.properties(EVERY_MINUTE, "processhub.partition-tolerance.strategy=divergence").start(2);
+        awaitNext("job", "12:01");
+        advance(30);
+        awaitNext("job", "12:02");
+        this.cluster.kill(this.cluster.awaitRunning(JOB));
+        Run last = Jobs.status(this.cluster.hub(), "job").lastRun();
+        assertThat(last.outcome()).isEqualTo(Outcome.FAILED);
+        assertThat(last.error()).contains("out of paper");
+        advance(60);
+        awaitNext("job", "12:03");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "job, cron, 1, INTERRUPTED", "repeat, repeat, 2, SUCCEEDED" })
+    void runThatACrashCutShortIsRepeatedOnlyOnRequest(String name, String property, int runs, Outcome outcome) {
+        jobs.body = (_) -> {
+            if (jobs.executions.size() == 1) {
+                new CountDownLatch(1).await();
+            }
+        };
+        this.cluster.properties(property + "=0 * * * * *").start(2);
+        awaitNext(name, "12:01");
+        advance(30);
+        await().until(() -> !jobs.executions.isEmpty());
+        this.cluster.kill(this.cluster.awaitRunning("@schedule/" + name));
+        awaitNext(name, "12:02");
+        assertThat(jobs.times(name)).hasSize(runs).containsOnly("12:01");
+        assertThat(jobs.executions.stream().map(Jobs.Execution::epoch)).isSorted().doesNotHaveDuplicates();
+        assertThat(Jobs.status(this.cluster.hub(), name).lastRun().outcome()).isEqualTo(outcome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "cold-swap", "hot-swap" })
+    void moveWaitsForTheCurrentRun(String strategy) {
+        CountDownLatch finish = new CountDownLatch(1);
+        jobs.body = (_) -> finish.await();
+        this.cluster.properties(EVERY_MINUTE, "processhub.migration.strategy=" + strategy);
+        TestMember first = this.cluster.join();
+        TestMember second = this.cluster.join();
+        moveTo(first);
+        awaitNext("job", "12:01");
+        advance(30);
+        await().until(() -> !jobs.executions.isEmpty());
+        advance(60);
+        var _ = first.hub().move(JOB, second.hub().localMember().id());
+        await().until(() -> first.bean(Application.class).deferred);
+        assertThat(jobs.times("job")).containsExactly("12:01");
+        finish.countDown();
+        await().atMost(Duration.ofSeconds(30)).until(() -> second.runs(JOB));
+        awaitNext("job", "12:03");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+        assertThat(Jobs.status(second.hub(), "job").lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void shutdownLetsTheCurrentRunFinish() {
+        CountDownLatch finish = new CountDownLatch(1);
+        jobs.body = (_) -> finish.await();
+        this.cluster.properties(EVERY_MINUTE).start(2);
+        awaitNext("job", "12:01");
+        advance(30);
+        await().until(() -> !jobs.executions.isEmpty());
+        TestMember leaving = this.cluster.awaitRunning(JOB);
+        CompletableFuture<Void> drained = leaving.hub().drain();
+        await().during(Duration.ofMillis(500)).until(() -> !drained.isDone());
+        TestMember staying = this.cluster.members()
+            .stream()
+            .filter((member) -> member != leaving)
+            .findFirst()
+            .orElseThrow();
+        assertThat(ScheduleStatus.of(staying.hub()).getFirst().unavailable()).contains("shutting down");
+        finish.countDown();
+        drained.join();
+        this.cluster.leave(leaving);
+        awaitNext("job", "12:02");
+        assertThat(Jobs.status(this.cluster.hub(), "job").lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void runThatStopsEarlyForAShutdownIsRepeated() {
+        jobs.body = (run) -> await().until(() -> jobs.executions.size() > 1 || !run.isActive());
+        this.cluster.properties("repeat=0 * * * * *").start(2);
+        awaitNext("repeat", "12:01");
+        advance(30);
+        await().until(() -> !jobs.executions.isEmpty());
+        this.cluster.leave(this.cluster.awaitRunning("@schedule/repeat"));
+        awaitNext("repeat", "12:02");
+        assertThat(jobs.times("repeat")).containsExactly("12:01", "12:01");
+    }
+
+    @Test
+    void rollingDeploymentChangesAnExpressionAndAddsASchedule() {
+        TestMember old = this.cluster.join(EVERY_MINUTE);
+        awaitNext("job", "12:01");
+        advance(30);
+        awaitNext("job", "12:02");
+        this.cluster.join("cron=0 1/5 * * * *", "repeat=0 * * * * *");
+        awaitNext("repeat", "12:02");
+        this.cluster.leave(old);
+        awaitNext("job", "12:06");
+        advance(300);
+        awaitNext("job", "12:11");
+        awaitNext("repeat", "12:07");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:06");
+    }
+
+    @Test
+    @Tag("long")
+    void scheduleIsRemovedWhenNoMemberDeclaresIt() {
+        TestMember old = this.cluster.join(EVERY_MINUTE);
+        TestMember current = this.cluster.join();
+        advance(30);
+        awaitNext("job", "12:02");
+        this.cluster.leave(old);
+        await().atMost(Duration.ofMinutes(1)).until(() -> current.hub().children().isEmpty());
+    }
+
+    @Test
+    void lastRunSurvivesARestartOfAllMembersWithDurability() {
+        this.cluster
+            .properties(EVERY_MINUTE, "test.database=jdbc:h2:mem:schedules;DB_CLOSE_DELAY=-1",
+                    "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always")
+            .start(1);
+        awaitNext("job", "12:01");
+        advance(30);
+        awaitNext("job", "12:02");
+        this.cluster.kill(this.cluster.awaitRunning(JOB));
+        advance(150);
+        this.cluster.start(1);
+        awaitNext("job", "12:04");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:03");
+    }
+
+    @Test
+    void standbyDoesNotRunTheSchedule() {
+        this.cluster
+            .properties(EVERY_MINUTE, "processhub.redundancy.strategy=replication",
+                    "processhub.redundancy.replication.model=active-passive")
+            .start(2);
+        await().until(() -> this.cluster.hub().find(JOB).filter((child) -> child.claims().size() == 2).isPresent());
+        awaitNext("job", "12:01");
+        advance(30);
+        awaitNext("job", "12:02");
+        this.cluster.kill(this.cluster.awaitRunning(JOB));
+        awaitNext("job", "12:02");
+        advance(60);
+        awaitNext("job", "12:03");
+        assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+    }
+
+    @PlainApplication
+    @Import(TestApplications.Database.class)
+    static class Application {
+
+        volatile boolean deferred;
+
+        @Bean
+        Clock clock(@Value("${skew:0s}") Duration skew) {
+            return Clock.offset(jobs.clock, skew);
+        }
+
+        @EventListener(ProcessHubEvent.MigrationDeferred.class)
+        void onDeferred() {
+            this.deferred = true;
+        }
+
+        @HubScheduled(name = "job", cron = "${cron:-}", zone = "Europe/Berlin")
+        @HubScheduled(name = "skip", cron = "${policies:-}", missed = Missed.SKIP)
+        @HubScheduled(name = "all", cron = "${policies:-}", missed = Missed.RUN_ALL)
+        @HubScheduled(name = "repeat", cron = "${repeat:-}", repeatInterrupted = true)
+        void run(ScheduledRun run) {
+            jobs.execute(run);
+        }
+
+    }
+
+}
