@@ -4,12 +4,14 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.processhub.ProcessHubOperations;
 import io.processhub.ScheduledRun;
+import io.processhub.internal.schedule.ScheduleState.Run;
 import io.processhub.test.TestClock;
 
 import org.springframework.util.function.ThrowingConsumer;
@@ -55,6 +57,10 @@ final class Jobs {
                 .filter((status) -> status.name().equals(name) && status.unavailable() == null)
                 .findFirst(), Optional::isPresent)
             .orElseThrow();
+    }
+
+    static Run lastRun(ProcessHubOperations hub, String name) {
+        return Objects.requireNonNull(status(hub, name).lastRun());
     }
 
     /** Wait until a schedule has stored the given next run and is not running. */

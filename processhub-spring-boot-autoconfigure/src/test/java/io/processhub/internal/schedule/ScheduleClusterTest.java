@@ -39,7 +39,9 @@ class ScheduleClusterTest {
 
     private static final String JOB = "@schedule/job";
 
-    private static Jobs jobs;
+    private static final String START = "2027-01-10T12:00:30Z";
+
+    private static Jobs jobs = new Jobs(START);
 
     @AutoClose
     private final ClusterTestKit cluster = ClusterTestKit.of(Application.class)
@@ -47,7 +49,7 @@ class ScheduleClusterTest {
 
     @BeforeEach
     void reset() {
-        jobs = new Jobs("2027-01-10T12:00:30Z");
+        jobs = new Jobs(START);
     }
 
     private void awaitNext(String name, String time) {
@@ -79,7 +81,7 @@ class ScheduleClusterTest {
         awaitNext("job", run);
         for (int step = 0; step < 8; step++) {
             advance(1800);
-            await().until(() -> Jobs.status(this.cluster.hub(), "job").nextRun().isAfter(jobs.clock.instant()));
+            await().until(() -> jobs.clock.instant().isBefore(Jobs.status(this.cluster.hub(), "job").nextRun()));
         }
         awaitNext("job", next);
         assertThat(jobs.times("job")).containsExactly(run);
@@ -122,7 +124,7 @@ class ScheduleClusterTest {
         advance(30);
         awaitNext("job", "12:02");
         this.cluster.kill(this.cluster.awaitRunning(JOB));
-        Run last = Jobs.status(this.cluster.hub(), "job").lastRun();
+        Run last = Jobs.lastRun(this.cluster.hub(), "job");
         assertThat(last.outcome()).isEqualTo(Outcome.FAILED);
         assertThat(last.error()).contains("out of paper");
         advance(60);
@@ -146,7 +148,7 @@ class ScheduleClusterTest {
         awaitNext(name, "12:02");
         assertThat(jobs.times(name)).hasSize(runs).containsOnly("12:01");
         assertThat(jobs.executions.stream().map(Jobs.Execution::epoch)).isSorted().doesNotHaveDuplicates();
-        assertThat(Jobs.status(this.cluster.hub(), name).lastRun().outcome()).isEqualTo(outcome);
+        assertThat(Jobs.lastRun(this.cluster.hub(), name).outcome()).isEqualTo(outcome);
     }
 
     @ParameterizedTest
@@ -169,7 +171,7 @@ class ScheduleClusterTest {
         await().atMost(Duration.ofSeconds(30)).until(() -> second.runs(JOB));
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
-        assertThat(Jobs.status(second.hub(), "job").lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(Jobs.lastRun(second.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
     }
 
     @Test
@@ -193,7 +195,7 @@ class ScheduleClusterTest {
         drained.join();
         this.cluster.leave(leaving);
         awaitNext("job", "12:02");
-        assertThat(Jobs.status(this.cluster.hub(), "job").lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(Jobs.lastRun(this.cluster.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
     }
 
     @Test

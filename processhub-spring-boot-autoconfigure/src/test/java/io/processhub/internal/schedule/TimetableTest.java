@@ -3,6 +3,7 @@ package io.processhub.internal.schedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Objects;
 
 import io.processhub.HubScheduled.Missed;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
@@ -54,7 +55,8 @@ class TimetableTest {
             ScheduleState state = ScheduleState.of(null, timetable, NOON);
             assertThat(state.nextRun()).isEqualTo(NOON.plusSeconds(5));
             state = state.advance(timetable, Missed.RUN_ONCE, NOON.plusSeconds(5), "a");
-            state = state.end(state.running(), Outcome.SUCCEEDED, null, timetable, NOON.plusSeconds(25));
+            state = state.end(Objects.requireNonNull(state.running()), Outcome.SUCCEEDED, null, timetable,
+                    NOON.plusSeconds(25));
             assertThat(state.nextRun()).isEqualTo(NOON.plusSeconds(fromEnd ? 85 : 65));
         }
     }
