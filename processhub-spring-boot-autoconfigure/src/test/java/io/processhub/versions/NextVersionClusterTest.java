@@ -57,12 +57,15 @@ class NextVersionClusterTest {
                     assertThat(old.apply("count " + child)).isEqualTo("1");
                     assertThat(next.apply("count " + child)).isEqualTo("2");
                 });
-                // Both members own registry records, but only the newer one knows the
-                // command.
-                assertThat(CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct()).hasSize(2)
-                    .anySatisfy((answer) -> assertThat(answer).isEmpty())
-                    .anySatisfy((answer) -> assertThat(answer)
-                        .containsPattern("RegistryCommand: type ID \\d+ is unknown to this version"));
+                // Both members own registry records once Hazelcast has migrated its
+                // partitions, but only the newer member knows the command.
+                await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(
+                            CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct())
+                        .hasSize(2)
+                        .anySatisfy((answer) -> assertThat(answer).isEmpty())
+                        .anySatisfy((answer) -> assertThat(answer)
+                            .containsPattern("RegistryCommand: type ID \\d+ is unknown to this version")));
             }
             assertThat(CHILDREN).allSatisfy((child) -> assertThat(old.apply("count " + child)).isEqualTo("3"));
         }

@@ -15,10 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the documentation's {@code curl} commands against the sample. */
+@TestPropertySource(properties = "sample.summary-cron=@yearly")
 class DocumentedCommandsTest extends OneMemberTest {
 
     /** Commands with another port address other applications and are skipped. */
@@ -60,6 +62,7 @@ class DocumentedCommandsTest extends OneMemberTest {
     @MethodSource("documents")
     void everyCommandSucceeds(Path document, @Autowired ProcessHubTemplate hub) {
         this.api.postJson(json("demo-ok", "1h"));
+        AwaitDefaults.await().until(() -> hub.find("@schedule/summary").isPresent());
         assertThat(commands(document)).allSatisfy((command) -> {
             // This cluster has one member, and a larger cluster size would be rejected.
             Response answer = run(

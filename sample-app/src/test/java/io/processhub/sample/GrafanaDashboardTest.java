@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * labels that the sample exports to Prometheus.
  */
 @TestPropertySource(properties = { "management.endpoints.web.exposure.include=prometheus",
-        "processhub.partition-tolerance.strategy=majority-quorum" })
+        "processhub.partition-tolerance.strategy=majority-quorum", "sample.summary-cron=@yearly" })
 class GrafanaDashboardTest extends OneMemberTest {
 
     private static final Pattern METRIC = Pattern.compile("processhub_[a-z_]+");

@@ -179,7 +179,7 @@ class HangingChildClusterTest {
                 List.of("a", "b", "c", "d").forEach((id) -> calls.addAll(flood(hub, id, 6)));
                 assertThat(calls.getLast()).failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
-                    .withMessageContaining("(processhub.calls.max-queued-size)");
+                    .withMessageContaining("reached processhub.calls.max-queued-size");
                 assertThat(hub.ask("healthy", "x".repeat(64 * KB), String.class).join()).isEqualTo("done");
                 this.server.release();
             });

@@ -72,7 +72,7 @@ class KotlinValuesTest {
                 () -> ChildClient.of(api, new ChildKey("a"), CallOptions.defaults(), (key, method, args, timeout) -> {
                     throw new AssertionError(method);
                 }, JSON))
-            .withMessageContaining("Suspending.mail(kotlin.coroutines.Continuation) (expected: a value");
+            .withMessageContaining("Suspending.mail(kotlin.coroutines.Continuation) is not supported");
     }
 
     @ParameterizedTest

@@ -126,8 +126,12 @@ class HubMetersClusterTest {
         assertEventsAreLogged(log);
         PrometheusScrape scrape = PrometheusScrape.of(this.members.getFirst());
         assertThat(scrape.text()).doesNotContain("key-");
+        // These members have no schedules; ScheduleEndpointClusterTest covers those
+        // meters.
         assertThat(scrape.meters().stream().map(HubMetersClusterTest::documented).collect(Collectors.toSet()))
-            .isEqualTo(DOCUMENTED);
+            .isEqualTo(DOCUMENTED.stream()
+                .filter((name) -> !name.startsWith("processhub_schedule_"))
+                .collect(Collectors.toSet()));
     }
 
     /**

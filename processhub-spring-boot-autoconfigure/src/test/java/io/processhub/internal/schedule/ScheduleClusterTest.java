@@ -91,6 +91,7 @@ class ScheduleClusterTest {
     void memberWhoseClockIsOffNeitherRepeatsNorLosesARun() {
         this.cluster.properties(EVERY_MINUTE);
         TestMember correct = this.cluster.join();
+        correct.hub().pauseMoves();
         TestMember behind = this.cluster.join("skew=-30s");
         moveTo(correct);
         advance(40);
@@ -158,6 +159,7 @@ class ScheduleClusterTest {
         jobs.body = (_) -> finish.await();
         this.cluster.properties(EVERY_MINUTE, "processhub.migration.strategy=" + strategy);
         TestMember first = this.cluster.join();
+        first.hub().pauseMoves();
         TestMember second = this.cluster.join();
         moveTo(first);
         awaitNext("job", "12:01");
