@@ -130,13 +130,13 @@ class LateMapResponsesTest {
         meet();
         on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord anew = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
+        ChildRecord fresh = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
                 0);
         later(Duration.ofSeconds(8));
         on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
         Effect.CallMap second = call(later(Duration.ofSeconds(2)));
-        assertThat(second.commands().getFirst().apply(anew)).isSameAs(anew);
-        on(new CoordinatorInput.MapResponse(second.call(), List.of(anew)));
+        assertThat(second.commands().getFirst().apply(fresh)).isSameAs(fresh);
+        on(new CoordinatorInput.MapResponse(second.call(), List.of(fresh)));
         later(Duration.ofSeconds(1));
         assertThat(stops()).singleElement().satisfies((stop) -> {
             assertThat(stop.errors()).isEmpty();
@@ -150,13 +150,13 @@ class LateMapResponsesTest {
         ChildRecord stopped = row(5, 1, List.of(), this.now.toEpochMilli());
         on(new CoordinatorInput.Received(new Message.Records(List.of(stopped))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord anew = new ChildRecord(stopped.spec(), 900, 4, List.of(claim(this.other, 900)), 2, 0);
-        on(new CoordinatorInput.Received(new Message.Records(List.of(anew))));
+        ChildRecord fresh = new ChildRecord(stopped.spec(), 900, 4, List.of(claim(this.other, 900)), 2, 0);
+        on(new CoordinatorInput.Received(new Message.Records(List.of(fresh))));
         later(Duration.ofSeconds(8));
         on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
         Effect.CallMap second = call(later(Duration.ofSeconds(2)));
-        assertThat(second.commands().getFirst().apply(anew)).isSameAs(anew);
-        on(new CoordinatorInput.MapResponse(second.call(), List.of(anew)));
+        assertThat(second.commands().getFirst().apply(fresh)).isSameAs(fresh);
+        on(new CoordinatorInput.MapResponse(second.call(), List.of(fresh)));
         assertThat(stops()).singleElement()
             .satisfies((stop) -> assertThat(stop.errors()).singleElement().isInstanceOf(ChildError.NotFound.class));
     }
@@ -169,10 +169,10 @@ class LateMapResponsesTest {
         meet();
         on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord anew = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
+        ChildRecord fresh = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
                 0);
-        Effect.CallMap second = call(on(new CoordinatorInput.MapResponse(first.call(), List.of(anew))));
-        assertThat(second.commands().getFirst().apply(anew)).matches(ChildRecord::isRemoved);
+        Effect.CallMap second = call(on(new CoordinatorInput.MapResponse(first.call(), List.of(fresh))));
+        assertThat(second.commands().getFirst().apply(fresh)).matches(ChildRecord::isRemoved);
     }
 
     /**

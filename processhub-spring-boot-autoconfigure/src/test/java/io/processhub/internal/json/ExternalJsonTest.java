@@ -16,7 +16,7 @@ import org.springframework.core.ResolvableType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Tests JSON that was written by an older application version or by hand. */
+/** Tests JSON that was written by an older application version or manually. */
 class ExternalJsonTest {
 
     private static final ValueJson JSON = ValueJson.PLAIN;

@@ -169,13 +169,13 @@ final class SimMap {
                 .stream()
                 .anyMatch((c) -> c.epoch() == claim.epoch() && c.member().equals(claim.member()));
             long last = this.granted.getOrDefault(after.key(), 0L);
-            boolean anew = before == null && this.simulation.exemptions().isExempt(after.key());
+            boolean fresh = before == null && this.simulation.exemptions().isExempt(after.key());
             // A member with a quorum's grant may reclaim an unused epoch that it held in
             // a lost record.
             boolean again = this.simulation.setup().isQuorate() && claim.epoch() == last
                     && claim.member().equals(this.holders.get(after.key()))
                     && !this.simulation.invariants().wasActive(after.key(), claim.epoch());
-            if (!held && !restored && !anew && !again && claim.epoch() <= last) {
+            if (!held && !restored && !fresh && !again && claim.epoch() <= last) {
                 throw new AssertionError("epoch " + claim.epoch() + " granted after " + last + ": " + after);
             }
             this.granted.merge(after.key(), claim.epoch(), Math::max);
