@@ -33,7 +33,9 @@ public sealed interface RegistryCommand {
     @Nullable ChildRecord apply(@Nullable ChildRecord current);
 
     /**
-     * Creates a record with a claim, unless the child exists.
+     * Creates a record with a claim, unless the child exists or the same request has
+     * already started it. A request that was resent can be executed twice, and the second
+     * execution must not undo a stop.
      *
      * @param startId the ID of the start request, which is stored in the record
      * @param freshEpoch the epoch for a child that has no record
@@ -50,7 +52,7 @@ public sealed interface RegistryCommand {
 
         @Override
         public ChildRecord apply(@Nullable ChildRecord current) {
-            if (current != null && (this.unlessStopped || !current.isSettled())) {
+            if (current != null && (this.unlessStopped || !current.isSettled() || current.startId() == this.startId)) {
                 return current;
             }
             long epoch = (current == null) ? this.freshEpoch : Math.max(current.epoch() + 1, this.freshEpoch);

@@ -53,12 +53,12 @@ class RegistryCommandTest {
     @Nested
     class CreateTest {
 
-        private final Create create = new Create(SPEC, 7, B, Role.ACTIVE, 3, false);
+        private final Create create = new Create(SPEC, 8, B, Role.ACTIVE, 3, false);
 
         @Test
         void createsARecordWithAClaim() {
             assertThat(this.create.apply(null)).isEqualTo(new ChildRecord(SPEC, 3, 1,
-                    List.of(new Claim(B, 3, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 7, 0));
+                    List.of(new Claim(B, 3, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 8, 0));
         }
 
         @Test
@@ -82,8 +82,13 @@ class RegistryCommandTest {
         }
 
         @Test
+        void doesNotRestartAChildThatTheSameRequestStartedBefore() {
+            assertThat(new Create(SPEC, 7, B, Role.ACTIVE, 5000, false).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
+        }
+
+        @Test
         void usesTheFreshEpochIfItIsGreater() {
-            assertThat(new Create(SPEC, 7, B, Role.ACTIVE, 5000, false).apply(TOMBSTONE).epoch()).isEqualTo(5000);
+            assertThat(new Create(SPEC, 8, B, Role.ACTIVE, 5000, false).apply(TOMBSTONE).epoch()).isEqualTo(5000);
         }
 
     }

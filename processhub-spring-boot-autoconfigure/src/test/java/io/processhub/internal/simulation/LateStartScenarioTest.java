@@ -2,13 +2,16 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.Role;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
@@ -83,6 +86,31 @@ class LateStartScenarioTest {
         stage.await("the record in the requester's view", () -> stage.c().view().get(key) != null);
         stage.advance(10_000);
         assertThat(simulation.alive()).filteredOn((node) -> node.active().containsKey(key)).hasSize(1);
+    }
+
+    /**
+     * A request is resent if its recipient seems to have left, so two members may execute
+     * it. The first one's command can arrive after the child has been stopped.
+     */
+    @ParameterizedTest
+    @MethodSource("tolerances")
+    void secondExecutionOfAStartDoesNotUndoAStop(PartitionToleranceStrategy tolerance) {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
+        ChildKey key = stage.child(stage.b(), stage.c());
+        stage.start(key, stage.b());
+        stage.await("the start", () -> stage.b().running().containsKey(key));
+        ChildRecord started = Objects.requireNonNull(stage.b().view().get(key));
+        stage.simulation().client().stop(stage.a(), List.of(key));
+        stage.await("the child's removal",
+                () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
+        stage.c()
+            .side()
+            .map()
+            .apply(new RegistryCommand.Create(Simulation.spec(key), started.startId(), stage.c().id(), Role.ACTIVE,
+                    started.epoch(), false), (row) -> {
+                    });
+        stage.advance(60_000);
+        assertThat(stage.simulation().alive()).allMatch((node) -> isGone(node, key));
     }
 
     static Stream<PartitionToleranceStrategy> tolerances() {
