@@ -17,14 +17,15 @@ public class ChildCallException extends ProcessHubException {
     public enum Reason {
 
         /**
-         * The child does not exist, or the member that was called no longer has a replica
-         * of it.
+         * The child does not exist or has ended, or the member that was called no longer
+         * has a replica of it.
          */
         UNKNOWN_CHILD,
 
         /**
          * The child is parked: it failed too often and stays down until it is restarted
-         * manually or moves to another member.
+         * manually or moves to another member. A paused child also has this reason; see
+         * {@link ChildPausedException}.
          */
         PARKED,
 

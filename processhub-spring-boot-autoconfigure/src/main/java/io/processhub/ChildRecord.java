@@ -1,7 +1,9 @@
 package io.processhub;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> claims, long startId, long removedAt,
         long revision) {
+
+    /** The metadata entry that has the value {@code true} while a child is paused. */
+    public static final String PAUSED_METADATA = "processhub.paused";
+
+    /** The metadata entry that holds the {@link #pauseRevision()}. */
+    public static final String PAUSE_REVISION_METADATA = "processhub.pause-revision";
 
     /**
      * Create a record for a child whose spec has never been updated.
@@ -70,10 +78,55 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
     /**
      * Return whether the child should be running but is waiting for a member that can run
      * it.
-     * @return {@code true} if the child has not been stopped and has no claims
+     * @return {@code true} if the child is neither stopped nor paused and has no claims
      */
     public boolean isPending() {
-        return !isRemoved() && this.claims.isEmpty();
+        return !isRemoved() && this.claims.isEmpty() && !isPaused();
+    }
+
+    /**
+     * Return whether the child is {@linkplain ProcessHubOperations#pauseAll paused}. Its
+     * claims remain only until its instances have ended.
+     * @return {@code true} if the child is paused and has not been stopped
+     */
+    public boolean isPaused() {
+        return !isRemoved() && "true".equals(this.spec.metadata().get(PAUSED_METADATA));
+    }
+
+    /**
+     * Return the revision of the latest pause or resume. It is independent of the spec's
+     * {@link #revision()}, so that a pause and an update never overwrite each other.
+     * @return the revision, or 0 if the child has never been paused
+     */
+    public long pauseRevision() {
+        String text = this.spec.metadata().get(PAUSE_REVISION_METADATA);
+        try {
+            return (text == null) ? 0 : Long.parseLong(text);
+        }
+        catch (NumberFormatException ex) {
+            return 0;
+        }
+    }
+
+    /**
+     * Return the given spec with the metadata entries in which this record stores whether
+     * its child is paused.
+     * @param spec a spec of the same child
+     * @return the spec with this record's entries instead of its own
+     */
+    public ChildSpec withOwnPause(ChildSpec spec) {
+        Map<String, String> metadata = new TreeMap<>(spec.metadata());
+        for (String name : List.of(PAUSED_METADATA, PAUSE_REVISION_METADATA)) {
+            metadata.compute(name, (_, _) -> this.spec.metadata().get(name));
+        }
+        return metadata.equals(spec.metadata()) ? spec : new ChildSpec(spec.key(), spec.type(), spec.args(),
+                spec.tags(), metadata, spec.restart(), spec.shutdown(), spec.placement());
+    }
+
+    /** Order pauses and resumes by revision. A pause wins a tie. */
+    private int comparePause(ChildRecord other) {
+        int order = Long.compare(pauseRevision(), other.pauseRevision());
+        return (order != 0) ? order : Boolean.compare(isPaused(), other.isPaused());
     }
 
     /**
@@ -106,8 +159,8 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
 
     /**
      * Return whether this record supersedes another record of the same child. Records are
-     * compared by epoch, version, removal time, start ID, revision and claims, in that
-     * order. The order is total, so all members choose the same record.
+     * compared by epoch, version, removal time, start ID, revision, pause revision and
+     * claims, in that order. The order is total, so all members choose the same record.
      * @param other another record of the same child
      * @return {@code true} if this record is newer
      */
@@ -127,6 +180,10 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
         if (this.revision != other.revision) {
             return this.revision > other.revision;
         }
+        int pause = comparePause(other);
+        if (pause != 0) {
+            return pause > 0;
+        }
         return !this.claims.equals(other.claims) && this.claims.toString().compareTo(other.claims.toString()) > 0;
     }
 
@@ -134,16 +191,27 @@ public record ChildRecord(ChildSpec spec, long epoch, long version, List<Claim> 
      * Return this record with the spec of the given record, if that spec was updated more
      * recently. This can be the case if the update was made on the other side of a
      * network partition, or if this record was restored from an older copy. Both records
-     * must stem from the same start, and neither may be a tombstone.
+     * must stem from the same start, and neither may be a tombstone. The later pause or
+     * resume is adopted in the same way.
      * @param other another record of the same child
      * @return a merged record that is newer than both, or this record if there is nothing
      * to merge
      */
     public ChildRecord withLaterSpecOf(ChildRecord other) {
-        boolean later = other.revision > this.revision && other.startId == this.startId && !isRemoved()
-                && !other.isRemoved();
-        return later ? new ChildRecord(other.spec, this.epoch, Math.max(this.version, other.version) + 1, this.claims,
-                this.startId, 0, other.revision) : this;
+        if (other.startId != this.startId || isRemoved() || other.isRemoved()) {
+            return this;
+        }
+        boolean laterSpec = other.revision > this.revision;
+        boolean laterPause = comparePause(other) < 0;
+        if (!laterSpec && !laterPause) {
+            return this;
+        }
+        ChildRecord updated = laterSpec ? other : this;
+        // A negative version marks a record that was loaded from the durable store and
+        // has not been claimed since.
+        long latest = Math.max(this.version, other.version);
+        return new ChildRecord((laterPause ? other : this).withOwnPause(updated.spec), this.epoch,
+                (latest < 0) ? latest : latest + 1, this.claims, this.startId, 0, updated.revision);
     }
 
 }

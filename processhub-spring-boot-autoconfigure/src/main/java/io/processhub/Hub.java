@@ -43,6 +43,25 @@ public interface Hub {
     CompletableFuture<StopResult> stop(List<ChildKey> keys);
 
     /**
+     * Pause or resume children.
+     * @param keys the distinct child IDs
+     * @param paused {@code true} to pause, {@code false} to resume
+     * @return a future for the result
+     */
+    default CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {
+        throw new UnsupportedOperationException("setPaused");
+    }
+
+    /**
+     * Look up how a child ended.
+     * @param key the child ID
+     * @return a future for the ending, which is empty if none is known
+     */
+    default CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
+        throw new UnsupportedOperationException("ended");
+    }
+
+    /**
      * Move a child to another member.
      * @param key the child ID
      * @param target the member to move the child to

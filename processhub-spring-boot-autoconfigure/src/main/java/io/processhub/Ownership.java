@@ -68,7 +68,7 @@ public record Ownership(DistributionStrategy distribution, RedundancyStrategy re
         List<Plan.Move> moves = new ArrayList<>();
         for (ChildRecord row : children) {
             Plan.Move move = move(row, owners.getOrDefault(row.key(), List.of()), keeping);
-            if (!move.from().isEmpty() || !move.to().isEmpty()) {
+            if (!row.isPaused() && (!move.from().isEmpty() || !move.to().isEmpty())) {
                 moves.add(move);
             }
         }

@@ -129,6 +129,130 @@ public interface ProcessHubOperations {
     CompletableFuture<StopResult> stopAll(Collection<String> ids);
 
     /**
+     * Pause a child.
+     * @param id the child ID
+     * @return a future for the result
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #pauseAll
+     */
+    default CompletableFuture<UpdateResult> pause(String id) {
+        return pauseAll(List.of(id));
+    }
+
+    /**
+     * Pause children until they are resumed. Each child ends as it does for a move with
+     * handover, under any migration strategy: running calls finish, and a child that
+     * implements {@link Handover} saves its state. All replicas end.
+     * <p>
+     * A paused child stays in the registry and runs on no member. Calls to it fail with a
+     * {@link ChildPausedException}. It can be updated and stopped, and stays paused when
+     * members join, leave or crash. Pausing a paused child succeeds. Entities cannot be
+     * paused.
+     * @param ids the child IDs
+     * @return a future that completes when the children have ended, or at the latest 10
+     * seconds after the longest of their {@linkplain ChildSpec#shutdown() grace periods}.
+     * After {@link ChildError.TimedOut}, the pause may still take effect.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     */
+    default CompletableFuture<UpdateResult> pauseAll(Collection<String> ids) {
+        throw new UnsupportedOperationException("pauseAll");
+    }
+
+    /**
+     * Pause the children that currently have the given tag. Children that get the tag
+     * later are not affected.
+     * @param tag the tag
+     * @return a future for the result, which lists no children if none has the tag
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #pauseAll
+     */
+    default CompletableFuture<UpdateResult> pauseByTag(String tag) {
+        throw new UnsupportedOperationException("pauseByTag");
+    }
+
+    /**
+     * Pause the current children of the given type. Children that start later are not
+     * affected.
+     * @param type the child type, as declared by {@link HubProcess#value()}
+     * @return a future for the result, which lists no children if none has the type
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #pauseAll
+     */
+    default CompletableFuture<UpdateResult> pauseByType(String type) {
+        throw new UnsupportedOperationException("pauseByType");
+    }
+
+    /**
+     * Resume a paused child.
+     * @param id the child ID
+     * @return a future for the result
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #resumeAll
+     */
+    default CompletableFuture<UpdateResult> resume(String id) {
+        return resumeAll(List.of(id));
+    }
+
+    /**
+     * Resume paused children. Each child starts on its current owner, with a greater
+     * epoch and the state that it last saved. Resuming a child that is not paused
+     * succeeds.
+     * @param ids the child IDs
+     * @return a future that completes when the registry shows the children as resumed,
+     * possibly before they have started; calls from this member then wait for the start
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     */
+    default CompletableFuture<UpdateResult> resumeAll(Collection<String> ids) {
+        throw new UnsupportedOperationException("resumeAll");
+    }
+
+    /**
+     * Resume the children that have the given tag.
+     * @param tag the tag
+     * @return a future for the result, which lists no children if none has the tag
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #resumeAll
+     */
+    default CompletableFuture<UpdateResult> resumeByTag(String tag) {
+        throw new UnsupportedOperationException("resumeByTag");
+    }
+
+    /**
+     * Resume the children of the given type.
+     * @param type the child type, as declared by {@link HubProcess#value()}
+     * @return a future for the result, which lists no children if none has the type
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     * @see #resumeAll
+     */
+    default CompletableFuture<UpdateResult> resumeByType(String type) {
+        throw new UnsupportedOperationException("resumeByType");
+    }
+
+    /**
+     * Look up how a child ended: whether it completed, failed or was stopped, when, and
+     * on which member. Any member can report this for at least ten minutes after the
+     * child has ended, unless a child with the same ID has been started since. Unlike the
+     * other lookups, this one may read from another member.
+     * @param id the child ID
+     * @return a future for the ending, which is empty if the child has not ended, is
+     * unknown or is an entity. It fails with a {@link ProcessHubException} if the
+     * registry cannot be read.
+     * @throws HubNotRunningException if the hub is not running on this member
+     * @throws NoQuorumException if this member has no quorum
+     */
+    default CompletableFuture<Optional<ChildEnding>> ended(String id) {
+        throw new UnsupportedOperationException("ended");
+    }
+
+    /**
      * Move a child to another member, using the migration strategy. If the child has
      * replicas, the active one moves. The child stays on the target until a member joins
      * or leaves, and then returns to the owner that the distribution strategy selects.
@@ -268,7 +392,8 @@ public interface ProcessHubOperations {
      * This method returns immediately. The state and incarnation of the child's
      * {@link Claim} show the progress.
      * @param id the child ID
-     * @throws IllegalArgumentException if the child does not exist or no member holds it
+     * @throws IllegalArgumentException if the child does not exist, is paused, or no
+     * member holds it
      * @throws HubNotRunningException if the hub is not running on this member
      * @throws NoQuorumException if this member has no quorum
      */

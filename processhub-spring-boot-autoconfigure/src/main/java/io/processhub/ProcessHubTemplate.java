@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,10 +70,55 @@ public class ProcessHubTemplate implements ProcessHubOperations {
 
     @Override
     public CompletableFuture<StopResult> stopAll(Collection<String> ids) {
+        return this.hub.stop(distinctKeys(ids));
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> pauseAll(Collection<String> ids) {
+        return this.hub.setPaused(distinctKeys(ids), true);
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> pauseByTag(String tag) {
+        return this.hub.setPaused(keysWithTag(tag), true);
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> pauseByType(String type) {
+        return this.hub.setPaused(keysOfType(type), true);
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> resumeAll(Collection<String> ids) {
+        return this.hub.setPaused(distinctKeys(ids), false);
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> resumeByTag(String tag) {
+        return this.hub.setPaused(keysWithTag(tag), false);
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> resumeByType(String type) {
+        return this.hub.setPaused(keysOfType(type), false);
+    }
+
+    @Override
+    public CompletableFuture<Optional<ChildEnding>> ended(String id) {
+        return this.hub.ended(ChildKey.of(id));
+    }
+
+    private List<ChildKey> keysWithTag(String tag) {
+        return withTag(tag).stream().map(ChildRecord::key).toList();
+    }
+
+    private List<ChildKey> keysOfType(String type) {
+        return children().stream().filter((row) -> row.spec().type().equals(type)).map(ChildRecord::key).toList();
+    }
+
+    private static List<ChildKey> distinctKeys(Collection<String> ids) {
         requireNotEmpty(ids, "ids");
-        LinkedHashSet<ChildKey> keys = new LinkedHashSet<>();
-        ids.forEach((id) -> keys.add(ChildKey.of(id)));
-        return this.hub.stop(List.copyOf(keys));
+        return ids.stream().map(ChildKey::of).distinct().toList();
     }
 
     private static void requireNotEmpty(Collection<?> values, String name) {

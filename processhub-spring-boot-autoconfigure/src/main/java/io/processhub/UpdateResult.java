@@ -3,9 +3,9 @@ package io.processhub;
 import java.util.List;
 
 /**
- * The immutable result of an update request.
+ * The immutable result of a request to update, pause or resume children.
  *
- * @param updated the children that now have the requested spec, in the order of the
+ * @param updated the children for which the request succeeded, in the order of the
  * request
  * @param errors one error for each child that could not be updated
  */
@@ -26,7 +26,7 @@ public record UpdateResult(List<ChildKey> updated, List<ChildError> errors) {
     }
 
     /**
-     * Return the IDs of the children that now have the requested spec.
+     * Return the IDs of the children for which the request succeeded.
      * @return the IDs, in the order of the request
      */
     public List<String> ids() {

@@ -8,6 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.actuate.AuditTrail;
 import io.processhub.internal.actuate.ChildDetails;
 import io.processhub.internal.actuate.ChildPage;
+import io.processhub.internal.actuate.EndedChild;
 import io.processhub.internal.actuate.EndpointResponses;
 import io.processhub.internal.actuate.HubActions;
 import io.processhub.internal.actuate.HubOverview;
@@ -37,8 +38,8 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
  * unrestricted, it also accepts operator actions.
  * <p>
  * Read operations use this member's view of the cluster, and long lists are paged. The
- * {@code start}, {@code stop} and {@code move} actions block until they complete or time
- * out.
+ * {@code start}, {@code stop}, {@code pause}, {@code resume} and {@code move} actions
+ * block until they complete or time out.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {
@@ -47,14 +48,14 @@ public final class ProcessHubEndpoint {
 
     private static final int ACCEPTED = 202;
 
-    private static final List<String> PARTS = List.of("members", "children", "child", "moves", "ring", "plan",
+    private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
             "schedules");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
      * with 202 as soon as they are accepted.
      */
-    private static final Set<String> DONE = Set.of("start", "stop", "move");
+    private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move");
 
     private final List<OperatedHub> hubs;
 
@@ -99,8 +100,8 @@ public final class ProcessHubEndpoint {
      * @param context the security context, which determines whether argument and metadata
      * values are shown
      * @param hub the ID of the hub
-     * @param part one of "members", {@code children}, {@code child}, {@code moves},
-     * {@code ring}, {@code plan} and {@code schedules}
+     * @param part one of "members", {@code children}, {@code child}, {@code ended},
+     * {@code moves}, {@code ring}, {@code plan} and {@code schedules}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
@@ -109,18 +110,20 @@ public final class ProcessHubEndpoint {
      * plan})
      * @param after the child ID after which the page starts ({@code children}, {@code
      * plan})
-     * @param id the ID of a child ({@code child}, {@code moves})
+     * @param id the ID of a child ({@code child}, {@code ended}, {@code moves})
      * @param join the address of a member that would join ({@code plan})
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})
+     * @param type the child type to filter by ({@code children})
+     * @param search a part of the child ID to filter by, in any case ({@code children})
      * @return the requested part, or a problem that explains why the request was rejected
      */
     @ReadOperation
     public WebEndpointResponse<Object> part(SecurityContext context, @Selector String hub, @Selector String part,
             @Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
-            @Nullable String weight) {
-        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight);
+            @Nullable String weight, @Nullable String type, @Nullable String search) {
+        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search);
         return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
     }
 
@@ -128,7 +131,8 @@ public final class ProcessHubEndpoint {
         return switch (part) {
             case "members" -> HubOverview.members(hub.hub());
             case "children" -> ChildPage.of(hub, query);
-            case "child" -> child(context, hub, query.id());
+            case "child" -> child(context, hub, query.key());
+            case "ended" -> EndedChild.find(hub, query.key());
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
@@ -138,15 +142,11 @@ public final class ProcessHubEndpoint {
         };
     }
 
-    private ChildDetails child(SecurityContext context, OperatedHub hub, @Nullable String id) {
-        if (id == null) {
-            throw new IllegalArgumentException("id: not set (expected: the ID of a child)");
-        }
-        ChildKey key = ChildKey.of(id);
+    private ChildDetails child(SecurityContext context, OperatedHub hub, ChildKey key) {
         return ChildPage.find(hub, key)
             .map((row) -> ChildDetails.of(hub, row,
                     new SanitizedValues(this.sanitizer, this.properties.shows(context))))
-            .orElseThrow(() -> HubActions.notFound(key));
+            .orElseThrow(() -> EndedChild.notFound(hub, key));
     }
 
     /**
@@ -154,11 +154,13 @@ public final class ProcessHubEndpoint {
      * only the parameters listed for it.
      * @param context the security context, which identifies the operator
      * @param hub the ID of the hub
-     * @param operation one of {@code start}, {@code stop}, {@code restart}, {@code move},
-     * {@code cordon}, {@code uncordon}, {@code weight}, {@code drain}, {@code
+     * @param operation one of {@code start}, {@code stop}, {@code pause}, {@code resume},
+     * {@code restart}, {@code move}, {@code cordon}, {@code uncordon}, {@code weight},
+     * {@code drain}, {@code
      * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger} and {@code
      * reset-cluster-size}
-     * @param id the ID of the child ({@code start}, {@code stop}, {@code restart}, {@code
+     * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
+     * {@code resume}, {@code restart}, {@code
      * move}), or the name of the schedule ({@code trigger})
      * @param member the boot ID or address of the destination ({@code move}), or of the
      * affected member, which defaults to this member ({@code cordon}, {@code uncordon},
@@ -167,25 +169,28 @@ public final class ProcessHubEndpoint {
      * @param weight the member's new weight ({@code weight})
      * @param force {@code true} to allow a size greater than the number of visible
      * members ({@code reset-cluster-size})
-     * @param type the child type ({@code start})
+     * @param type the child type ({@code start}, {@code pause}, {@code resume})
      * @param args the child's arguments as JSON ({@code start})
      * @param tags the child's tags, separated by commas ({@code start})
+     * @param tag the tag of the affected children ({@code pause}, {@code resume})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
     @WriteOperation
     public WebEndpointResponse<Object> act(SecurityContext context, @Selector String hub, @Selector String operation,
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
-            @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags) {
+            @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
+            @Nullable String tag) {
         int status = DONE.contains(operation) ? OK : ACCEPTED;
         WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);
             return named.localHub()
                 .runAsOperator(AuditTrail.name(context),
-                        () -> new HubActions(named, id, member, members, weight, force, type, args, tags)
+                        () -> new HubActions(named, id, member, members, weight, force, type, args, tags, tag)
                             .act(operation));
         });
-        this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight), answer);
+        this.audit.write(context, operation,
+                new AuditTrail.ActionParameters(hub, id, member, members, weight, tag, type), answer);
         return answer;
     }
 

@@ -14,6 +14,7 @@ import io.processhub.Claim;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ public final class RandomRecords {
 
     private static final List<MemberId> MEMBERS = List.of(new MemberId("a"), new MemberId("b"), new MemberId("c"));
 
-    private static final int KINDS = 11;
+    private static final int KINDS = 12;
 
     private final Random random;
 
@@ -105,12 +106,15 @@ public final class RandomRecords {
                     this.random.nextBoolean() ? member() : null, this.random.nextInt(10));
             case 3 -> new RegistryCommand.Update(child, member(), claimEpoch(current), state(),
                     1 + this.random.nextInt(3), error());
-            case 4 -> new RegistryCommand.Remove(child, 1 + this.random.nextInt(5));
-            case 5 -> new RegistryCommand.Complete(child, member(), claimEpoch(current), 1 + this.random.nextInt(5));
+            case 4 -> new RegistryCommand.Remove(child, 1 + this.random.nextInt(5), Ending.BY_APPLICATION);
+            case 5 -> new RegistryCommand.Complete(child, member(), claimEpoch(current), 1 + this.random.nextInt(5),
+                    Ending.COMPLETED);
             case 6 -> new RegistryCommand.Promote(child, epoch(current), gone(), member(), this.random.nextInt(10));
             case 7 -> new RegistryCommand.Withdraw(child, 6 + this.random.nextInt(2), 1 + this.random.nextInt(5));
             case 8 -> new RegistryCommand.ChangeSpec(spec(key), this.random.nextInt(5));
-            case 9 -> new RegistryCommand.Restore(row(key), 1 + this.random.nextInt(3000));
+            case 9 -> new RegistryCommand.SetPaused(child, 6 + this.random.nextInt(2), this.random.nextBoolean(),
+                    this.random.nextInt(5));
+            case 10 -> new RegistryCommand.Restore(row(key), 1 + this.random.nextInt(3000));
             default -> new RegistryCommand.Purge(child, epoch(current),
                     (current == null) ? 1 : current.version() - this.random.nextInt(2));
         };

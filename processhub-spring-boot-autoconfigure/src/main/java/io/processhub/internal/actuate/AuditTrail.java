@@ -35,9 +35,11 @@ public final class AuditTrail {
      * @param member the member, if any
      * @param members the cluster size, if any
      * @param weight the weight, if any
+     * @param tag the tag that selects children, if any
+     * @param type the child type, if any
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
-            @Nullable String weight) {
+            @Nullable String weight, @Nullable String tag, @Nullable String type) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -46,6 +48,8 @@ public final class AuditTrail {
             data.put("member", this.member);
             data.put("members", this.members);
             data.put("weight", this.weight);
+            data.put("tag", this.tag);
+            data.put("type", this.type);
             data.values().removeIf(Objects::isNull);
             return data;
         }
@@ -57,6 +61,9 @@ public final class AuditTrail {
         Map<String, @Nullable Object> data = deed.data();
         data.put("status", answer.getStatus());
         if (answer.getBody() instanceof Problem problem) {
+            data.put("refused", problem.detail());
+        }
+        else if (answer.getBody() instanceof EndedChild.EndedProblem problem) {
             data.put("refused", problem.detail());
         }
         this.publisher.publishEvent(new AuditApplicationEvent(name(context), type(operation), data));

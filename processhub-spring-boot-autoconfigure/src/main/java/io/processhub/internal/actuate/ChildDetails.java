@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The endpoint's detailed description of one child.
  *
+ * @param state see {@link ChildPage#stateOf}
  * @param args the arguments, with sensitive values masked
  * @param metadata the metadata, with sensitive values masked
  * @param restart the child's own restart policy, or {@code null} if it uses the hub's
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param blocked the child's calls and callbacks on this member that have not returned in
  * time
  */
-public record ChildDetails(String id, String type, @Nullable Object args, Collection<String> tags,
+public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
         List<ChildPage.Replica> replicas, List<String> owners, String why, List<BlockedCode> blocked) {
 
@@ -38,10 +39,10 @@ public record ChildDetails(String id, String type, @Nullable Object args, Collec
         PlacementReport whereabouts = new PlacementReport(hub);
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
-        return new ChildDetails(row.key().value(), spec.type(), values.args(spec.args()), spec.tags(),
-                values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(), row.epoch(),
-                ChildPage.Replica.of(row), owners.stream().map(MemberId::value).toList(), whereabouts.why(row, owners),
-                hub.localHub().monitor().blocked(row.key()::equals, MAX_STACKS));
+        return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
+                spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
+                row.epoch(), ChildPage.Replica.of(row), owners.stream().map(MemberId::value).toList(),
+                whereabouts.why(row, owners), hub.localHub().monitor().blocked(row.key()::equals, MAX_STACKS));
     }
 
     private static @Nullable Restart restart(@Nullable RestartPolicy policy) {

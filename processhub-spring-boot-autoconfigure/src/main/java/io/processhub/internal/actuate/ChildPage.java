@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChildPage(List<Row> children, @Nullable String next) {
 
-    /** A summary of one child. */
-    public record Row(String id, String type, Collection<String> tags, List<Replica> replicas) {
+    /**
+     * A summary of one child.
+     *
+     * @param state see {@link ChildPage#stateOf}
+     */
+    public record Row(String id, String type, Collection<String> tags, String state, List<Replica> replicas) {
 
         static Row of(ChildRecord row) {
-            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), Replica.of(row));
+            return new Row(row.key().value(), row.spec().type(), row.spec().tags(), stateOf(row), Replica.of(row));
         }
 
     }
@@ -47,6 +52,17 @@ public record ChildPage(List<Row> children, @Nullable String next) {
                 .toList();
         }
 
+    }
+
+    /**
+     * Return the state of a child as a whole: {@code PAUSED}, {@code PENDING}, or the
+     * state of its active replica, or else of its first one.
+     */
+    static String stateOf(ChildRecord row) {
+        if (row.isPaused()) {
+            return Query.PAUSED;
+        }
+        return row.claims().isEmpty() ? Query.PENDING : row.active().orElse(row.claims().getFirst()).state().name();
     }
 
     /** Return the page of children that match the query. */
@@ -80,9 +96,12 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     private static List<ChildRecord> find(OperatedHub hub, Query query) {
         String state = query.stateFilter();
         String after = query.afterOrFirst();
+        String search = (query.search() != null) ? query.search().toLowerCase(Locale.ROOT) : null;
         List<ChildRecord> found = new ArrayList<>();
         Consumer<ChildRecord> look = (row) -> {
-            if (row.key().value().compareTo(after) > 0 && isHeldBy(query.member(), row) && isIn(state, row)) {
+            if (row.key().value().compareTo(after) > 0 && isHeldBy(query.member(), row) && isIn(state, row)
+                    && (query.type() == null || query.type().equals(row.spec().type()))
+                    && (search == null || row.key().value().toLowerCase(Locale.ROOT).contains(search))) {
                 found.add(row);
             }
         };
@@ -100,7 +119,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
         if (query.tag() != null) {
             return hub.hub().registry().withTag(query.tag());
         }
-        if (query.member() == null && query.state() == null) {
+        if (query.member() == null && query.state() == null && query.type() == null && query.search() == null) {
             return hub.hub().registry().list(null, query.afterOrFirst(), query.pageSize() + 1);
         }
         List<ChildRecord> all = new ArrayList<>();
@@ -119,6 +138,9 @@ public record ChildPage(List<Row> children, @Nullable String next) {
     private static boolean isIn(@Nullable String state, ChildRecord row) {
         if (state == null) {
             return true;
+        }
+        if (row.isPaused() && !state.equals(Claim.State.STUCK.name())) {
+            return state.equals(Query.PAUSED);
         }
         return state.equals(Query.PENDING) ? row.claims().isEmpty()
                 : row.claims().stream().anyMatch((claim) -> claim.state().name().equals(state));

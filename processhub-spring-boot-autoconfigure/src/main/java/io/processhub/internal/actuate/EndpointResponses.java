@@ -27,7 +27,10 @@ public final class EndpointResponses {
             return new WebEndpointResponse<>(body.get(), status);
         }
         catch (RejectedRequestException ex) {
-            return problem(ex.status(), ex);
+            EndedChild ended = ex.ended();
+            return (ended == null) ? problem(ex.status(), ex)
+                    : new WebEndpointResponse<>(new EndedChild.EndedProblem(title(ex.status()), ex.status(),
+                            String.valueOf(ex.getMessage()), ended), ex.status(), PROBLEM);
         }
         catch (NoQuorumException | HubNotRunningException ex) {
             return problem(RejectedRequestException.UNAVAILABLE, ex);

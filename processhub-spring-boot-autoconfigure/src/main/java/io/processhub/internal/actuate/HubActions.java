@@ -3,20 +3,25 @@ package io.processhub.internal.actuate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildMoveException;
+import io.processhub.ChildPausedException;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
+import io.processhub.ProcessHubOperations;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
+import io.processhub.UpdateResult;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
@@ -31,21 +36,24 @@ import org.springframework.util.StringUtils;
  * @param members the new cluster size
  * @param weight the member's new weight
  * @param force whether the cluster size may exceed the number of visible members
- * @param type the type of the child to start
+ * @param type the type of the child to start, or of the children to pause or resume
  * @param args the child's arguments as JSON
  * @param tags the child's tags, separated by commas
+ * @param tag the tag of the children to pause or resume
  */
 public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String member, @Nullable String members,
         @Nullable String weight, @Nullable String force, @Nullable String type, @Nullable String args,
-        @Nullable String tags) {
+        @Nullable String tags, @Nullable String tag) {
 
-    private static final List<String> KNOWN = List.of("start", "stop", "restart", "move", "cordon", "uncordon",
-            "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger");
+    private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "move", "cordon",
+            "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger");
 
     public Object act(String operation) {
         return switch (operation) {
             case "start" -> start();
             case "stop" -> stop();
+            case "pause" -> setPaused(true);
+            case "resume" -> setPaused(false);
             case "restart" -> restart();
             case "move" -> move();
             case "cordon" -> cordon(true);
@@ -68,11 +76,11 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             throw new IllegalArgumentException("type: not set (expected: a child type)");
         }
         ChildSpec spec = ChildSpec.of(key.value(), this.type, (this.args != null) ? new Json(this.args) : null);
-        for (String tag : StringUtils.commaDelimitedListToSet(this.tags)) {
-            spec = spec.tag(tag.strip());
+        for (String name : StringUtils.commaDelimitedListToSet(this.tags)) {
+            spec = spec.tag(name.strip());
         }
         StartResult result = await(this.hub.operations().start(spec));
-        result.errors().forEach(HubActions::reject);
+        result.errors().forEach(this::reject);
         return Map.of("id", key.value(), "startedOn",
                 result.started().getOrDefault(key, List.of()).stream().map((claim) -> claim.member().value()).toList());
     }
@@ -80,16 +88,57 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     private Object stop() {
         ChildKey key = key();
         StopResult result = await(this.hub.operations().stop(key.value()));
-        result.errors().forEach(HubActions::reject);
+        result.errors().forEach(this::reject);
         return Map.of("id", key.value(), "stoppedOn",
                 result.stopped().getOrDefault(key, List.of()).stream().map(MemberId::value).toList());
+    }
+
+    private Object setPaused(boolean paused) {
+        long given = Stream.of(this.id, this.tag, this.type).filter(Objects::nonNull).count();
+        if (given != 1) {
+            throw new IllegalArgumentException("id, tag, type: " + given + " are set (expected: exactly one)");
+        }
+        UpdateResult result = await(requestPause(paused));
+        if (this.id != null) {
+            result.errors().forEach(this::reject);
+        }
+        // A selected child that has ended in the meantime needs no pause or resume.
+        List<ChildError> errors = result.errors()
+            .stream()
+            .filter((error) -> !(error instanceof ChildError.NotFound))
+            .toList();
+        if (!errors.isEmpty()) {
+            throw new RejectedRequestException(status(errors.getFirst()),
+                    errors.size() + " of " + (errors.size() + result.updated().size()) + " children could not be "
+                            + (paused ? "paused" : "resumed") + ". First error: " + errors.getFirst().message());
+        }
+        if (result.updated().isEmpty()) {
+            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
+                    "no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
+        }
+        return Map.of("ids", result.ids());
+    }
+
+    private CompletableFuture<UpdateResult> requestPause(boolean paused) {
+        ProcessHubOperations operations = this.hub.operations();
+        if (this.tag != null) {
+            return paused ? operations.pauseByTag(this.tag) : operations.resumeByTag(this.tag);
+        }
+        if (this.type != null) {
+            if (this.hub.localHub().isEntityType(this.type)) {
+                throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+                        "type '" + this.type + "' is an entity type, and entities cannot be paused or resumed");
+            }
+            return paused ? operations.pauseByType(this.type) : operations.resumeByType(this.type);
+        }
+        return paused ? operations.pause(key().value()) : operations.resume(key().value());
     }
 
     /**
      * Wait for the result of a request to the hub. No timeout is needed here, because the
      * hub has its own and also fails any request that it can no longer complete.
      */
-    private static <T> T await(CompletableFuture<T> done) {
+    static <T> T await(CompletableFuture<T> done) {
         try {
             return done.join();
         }
@@ -98,23 +147,32 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         }
     }
 
-    private static void reject(ChildError error) {
+    private void reject(ChildError error) {
         if (error instanceof ChildError.UnknownType || error instanceof ChildError.InvalidArgs) {
             throw new IllegalArgumentException(error.message());
         }
-        throw new RejectedRequestException(switch (error) {
+        throw (error instanceof ChildError.NotFound) ? notFound(error.key())
+                : new RejectedRequestException(status(error), error.message());
+    }
+
+    private static int status(ChildError error) {
+        return switch (error) {
             case ChildError.NotFound _ -> RejectedRequestException.NOT_FOUND;
             case ChildError.NoQuorum _, ChildError.NotStored _ -> RejectedRequestException.UNAVAILABLE;
             case ChildError.TimedOut _ -> RejectedRequestException.TIMED_OUT;
             case ChildError.AlreadyExists _, ChildError.Duplicate _, ChildError.UnknownType _, ChildError.InvalidArgs _,
                     ChildError.Refused _ ->
                 RejectedRequestException.CONFLICT;
-        }, error.message());
+        };
     }
 
     private Object restart() {
         ChildKey key = key();
         ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> notFound(key));
+        if (row.isPaused()) {
+            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+                    "child '" + key + "': cannot be restarted because it is paused; resume it instead");
+        }
         if (row.claims().isEmpty()) {
             throw new RejectedRequestException(RejectedRequestException.CONFLICT,
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
@@ -134,6 +192,10 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         }
         try {
             await(ScheduleStatus.trigger(this.hub.operations(), this.id));
+        }
+        catch (ChildPausedException ex) {
+            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+                    "schedule '" + this.id + "': cannot be triggered because it is paused; resume it first");
         }
         catch (ChildCallException ex) {
             throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, String.valueOf(ex.getMessage()));
@@ -202,8 +264,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         return Map.of("draining", target.value(), "children", held.size());
     }
 
-    public static RejectedRequestException notFound(ChildKey key) {
-        return new RejectedRequestException(RejectedRequestException.NOT_FOUND, new ChildError.NotFound(key).message());
+    private RejectedRequestException notFound(ChildKey key) {
+        return EndedChild.notFound(this.hub, key);
     }
 
     private Object resetClusterSize() {

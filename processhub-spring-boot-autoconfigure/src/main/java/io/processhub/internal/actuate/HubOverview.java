@@ -1,6 +1,7 @@
 package io.processhub.internal.actuate;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,19 +20,32 @@ import org.jspecify.annotations.Nullable;
  * @param localMember the boot ID of this member
  * @param members the number of visible members
  * @param children the number of children on all members
+ * @param states the number of children in each {@linkplain ChildPage#stateOf state}
  * @param blocked the calls and callbacks on this member that have been blocked the
  * longest
  */
-public record HubOverview(String id, boolean alive, String localMember, int members, int children, Quorum quorum,
-        Map<String, String> strategies, String expectedFailover, List<BlockedCode> blocked) {
+public record HubOverview(String id, boolean alive, String localMember, int members, int children,
+        Map<String, Integer> states, Quorum quorum, Map<String, String> strategies, String expectedFailover,
+        List<BlockedCode> blocked) {
 
     private static final int MAX_STACKS = 10;
 
     public static HubOverview of(OperatedHub operated) {
         Hub hub = operated.hub();
         return new HubOverview(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.members().size(),
-                hub.registry().size(), hub.quorum(), operated.config().strategies(),
+                hub.registry().size(), states(hub), hub.quorum(), operated.config().strategies(),
                 operated.config().expectedFailover(), operated.localHub().monitor().blocked((_) -> true, MAX_STACKS));
+    }
+
+    private static Map<String, Integer> states(Hub hub) {
+        Map<String, Integer> states = new LinkedHashMap<>();
+        Query.states().forEach((state) -> states.put(state, 0));
+        hub.registry().forEach((row) -> {
+            if (!row.isRemoved()) {
+                states.merge(ChildPage.stateOf(row), 1, Integer::sum);
+            }
+        });
+        return states;
     }
 
     /** All hubs of this application. */

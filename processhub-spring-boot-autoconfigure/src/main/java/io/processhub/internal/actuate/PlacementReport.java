@@ -56,6 +56,12 @@ final class PlacementReport {
                     + names(row.claims().stream().map(Claim::member).toList())
                     + ". It is removed when it ends. The member's log shows its stack trace.";
         }
+        if (row.isPaused()) {
+            return row.claims().isEmpty() ? "The child is paused and runs on no member until it is resumed."
+                    : "The child is paused but has not ended on "
+                            + names(row.claims().stream().map(Claim::member).toList())
+                            + " yet. If this lasts, the member's log shows whether it is stuck or cannot save its state.";
+        }
         List<String> sentences = new ArrayList<>();
         if (!this.hub.hub().quorum().held()) {
             sentences.add("This member has no quorum, so it runs no children and its view may be out of date.");

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.processhub.Change;
+import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -26,13 +27,18 @@ import org.jspecify.annotations.Nullable;
  * @param join the address of a member that would join
  * @param leave the boot ID or address of a member that would leave
  * @param weight the weight of the member that would join or change
+ * @param type the child type to filter by
+ * @param search a part of the child IDs to filter by, in any case
  */
 public record Query(@Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
         @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
-        @Nullable String weight) {
+        @Nullable String weight, @Nullable String type, @Nullable String search) {
 
     /** The state filter that matches children that no member has claimed. */
     static final String PENDING = "PENDING";
+
+    /** The state filter that matches paused children. */
+    static final String PAUSED = "PAUSED";
 
     static final int MAX_LIMIT = 1000;
 
@@ -56,6 +62,14 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         throw invalid("limit", this.limit, "1 to " + MAX_LIMIT, "");
     }
 
+    /** Return the ID of the one child that the request is about. */
+    public ChildKey key() {
+        if (this.id == null) {
+            throw invalid("id", "not set", "the ID of a child", "");
+        }
+        return ChildKey.of(this.id);
+    }
+
     String afterOrFirst() {
         return (this.after != null) ? this.after : "";
     }
@@ -73,8 +87,8 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         return wanted;
     }
 
-    private static List<String> states() {
-        return Stream.concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING)).toList();
+    static List<String> states() {
+        return Stream.concat(Arrays.stream(Claim.State.values()).map(Enum::name), Stream.of(PENDING, PAUSED)).toList();
     }
 
     /** Return the membership or weight change to plan for. */

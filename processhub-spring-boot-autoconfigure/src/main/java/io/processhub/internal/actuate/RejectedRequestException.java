@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.io.Serial;
 
 import io.processhub.ProcessHubException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown to reject an endpoint request with a specific HTTP status. */
 public final class RejectedRequestException extends ProcessHubException {
@@ -20,9 +21,23 @@ public final class RejectedRequestException extends ProcessHubException {
 
     private final int status;
 
+    private final transient @Nullable EndedChild ended;
+
     public RejectedRequestException(int status, String message) {
         super(message);
         this.status = status;
+        this.ended = null;
+    }
+
+    /** Reject a request with status 404, because its child has ended. */
+    RejectedRequestException(String message, EndedChild ended) {
+        super(message);
+        this.status = NOT_FOUND;
+        this.ended = ended;
+    }
+
+    @Nullable EndedChild ended() {
+        return this.ended;
     }
 
     int status() {

@@ -24,8 +24,10 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
     /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
             Map.entry("ring", Set.of()), Map.entry("schedules", Set.of()), Map.entry("trigger", Set.of("id")),
-            Map.entry("child", Set.of("id")), Map.entry("children", Set.of("tag", "member", "state", "limit", "after")),
-            Map.entry("moves", Set.of("id", "member", "limit")),
+            Map.entry("child", Set.of("id")),
+            Map.entry("children", Set.of("tag", "type", "search", "member", "state", "limit", "after")),
+            Map.entry("ended", Set.of("id")), Map.entry("pause", Set.of("id", "tag", "type")),
+            Map.entry("resume", Set.of("id", "tag", "type")), Map.entry("moves", Set.of("id", "member", "limit")),
             Map.entry("plan", Set.of("join", "leave", "member", "weight", "limit", "after")),
             Map.entry("start", Set.of("id", "type", "args", "tags")), Map.entry("stop", Set.of("id")),
             Map.entry("restart", Set.of("id")), Map.entry("move", Set.of("id", "member")),

@@ -14,6 +14,7 @@ import io.processhub.Claim;
 import io.processhub.internal.child.CallReplies;
 import io.processhub.internal.child.CallResult;
 import io.processhub.internal.child.OutgoingCall;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,7 @@ final class CallLanes implements CallReplies {
             }
             case CallRoutes.Route.Parked parked ->
                 lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
+            case CallRoutes.Route.Paused _ -> lane.removeQueued().forEach(OutgoingCall::failAsPaused);
             case CallRoutes.Route.Unknown _ when EntityKeys.isEntity(key) -> {
                 lane.pause(now);
                 activate(key, lane);
@@ -156,7 +158,13 @@ final class CallLanes implements CallReplies {
         }
         ChildRecord row = answer.join();
         if (row == null || row.isRemoved()) {
-            lane.removeQueued().forEach((call) -> call.fail(Reason.UNKNOWN_CHILD, "there is no such child"));
+            String text = Ending.of(row)
+                .map((ending) -> "the child has ended: " + ending.description())
+                .orElse("there is no such child");
+            lane.removeQueued().forEach((call) -> call.fail(Reason.UNKNOWN_CHILD, text));
+        }
+        else if (row.isPaused()) {
+            lane.removeQueued().forEach(OutgoingCall::failAsPaused);
         }
         else {
             lane.expectAt(row.active().orElse(null));

@@ -44,6 +44,10 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
         record Parked(String reason) implements Route {
         }
 
+        /** Fail the call, because the child is paused. */
+        record Paused() implements Route {
+        }
+
         /** The child is not in the local view. */
         record Unknown() implements Route {
         }
@@ -61,6 +65,9 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
         }
         if (row == null || row.isRemoved()) {
             return new Route.Unknown();
+        }
+        if (row.isPaused()) {
+            return new Route.Paused();
         }
         Claim active = row.active().orElse(null);
         if (active == null) {
@@ -80,7 +87,8 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
     /** Return the members that hold a replica of the child, oldest claim first. */
     List<MemberId> replicas(ChildKey key) {
         ChildRecord row = this.view.get(key);
-        return (row == null || row.isRemoved()) ? List.of() : row.claims().stream().map(Claim::member).toList();
+        return (row == null || row.isRemoved() || row.isPaused()) ? List.of()
+                : row.claims().stream().map(Claim::member).toList();
     }
 
     private Route to(Claim claim) {

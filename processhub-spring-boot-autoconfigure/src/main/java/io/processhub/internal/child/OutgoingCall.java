@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
+import io.processhub.ChildPausedException;
 import io.processhub.MemberId;
 import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.protocol.CallMessage;
@@ -128,11 +129,20 @@ public final class OutgoingCall {
         this.onEnd.set(action);
     }
 
-    public void complete(CallResult outcome) {
+    private void runEndAction() {
         Runnable action = this.onEnd.getAndSet(null);
         if (action != null) {
             action.run();
         }
+    }
+
+    public void failAsPaused() {
+        runEndAction();
+        this.executor.execute(() -> this.future.completeExceptionally(new ChildPausedException(this.key)));
+    }
+
+    public void complete(CallResult outcome) {
+        runEndAction();
         this.executor.execute(() -> {
             try {
                 this.future.complete(value(outcome));

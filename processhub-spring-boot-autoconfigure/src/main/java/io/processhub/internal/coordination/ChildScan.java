@@ -114,7 +114,7 @@ final class ChildScan {
     }
 
     private boolean needsReconciliation(ChildRecord row) {
-        if (row.isRemoved()) {
+        if (row.isRemoved() || row.isPaused()) {
             return !row.claims().isEmpty();
         }
         return row.claims().size() < this.strategies.copies() || row.claimOf(this.member.self()) != null;

@@ -84,16 +84,17 @@ final class ClaimDecisions {
 
     /**
      * Handle a child on which this member has no claim. Queue it for a decision if it
-     * lacks a replica or one of its members has left. If the child has been stopped, the
-     * oldest member instead releases the claims of departed members.
+     * lacks a replica or one of its members has left. If the child has been stopped or
+     * paused, the oldest member instead releases the claims of departed members.
      */
     void addNotHeld(ChildRecord row) {
         this.calls.clearTaken(row.key());
         List<Claim> gone = this.claims.departedClaims(row);
-        if (row.isRemoved() && !gone.isEmpty() && this.member.isOldest()) {
+        boolean wanted = !row.isRemoved() && !row.isPaused();
+        if (!wanted && !gone.isEmpty() && this.member.isOldest()) {
             this.claims.release(row, gone.getFirst());
         }
-        else if (!row.isRemoved() && !this.member.isDraining()
+        else if (wanted && !this.member.isDraining()
                 && (!gone.isEmpty() || row.claims().size() - gone.size() < this.strategies.copies())) {
             add(row);
         }

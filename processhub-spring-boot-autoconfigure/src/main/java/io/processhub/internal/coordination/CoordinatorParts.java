@@ -46,6 +46,8 @@ final class CoordinatorParts {
 
     final StopRequests stops;
 
+    final PauseRequests pauses;
+
     final MoveRequests moveRequests;
 
     final MapResponseHandler mapResponses;
@@ -112,9 +114,10 @@ final class CoordinatorParts {
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
                 times);
         this.stops = new StopRequests(member, view, calls, this.quorum);
+        this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
         this.mapResponses = new MapResponseHandler(member, calls, this.registry.updateRequests(), this.startHandler,
-                this.stops, retryDelay);
+                this.stops, this.pauses, retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);
@@ -125,7 +128,8 @@ final class CoordinatorParts {
                 promotions, this.migration, this.moveRequests, restored, retryDelay, this.freeClaimDelay);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
                 this.lateStarts, this.starts, this.startHandler, this.stops, this.moveRequests, this.migration, claims,
-                promotions, unfit, decisions, this.quarantine);
+                promotions, unfit, decisions, this.quarantine, this.pauses,
+                new PausedChildren(member, this.children, this.roles, claims, this.migration));
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles);

@@ -217,6 +217,7 @@ public final class HubCoordinator {
                 this.parts.startHandler.quorumLost();
             }
             this.member.work().soon(this.parts.stops.keys());
+            this.member.work().soon(this.parts.pauses.keys());
             this.member.work().soon(this.parts.startHandler.keys());
             this.member.work().soon(this.parts.lateStarts.keys());
             this.parts.scan.scanAll();
@@ -238,6 +239,7 @@ public final class HubCoordinator {
             case CoordinatorInput.Start start -> this.parts.starts.begin(start);
             case CoordinatorInput.RollBackStart command -> this.parts.lateStarts.cancel(command);
             case CoordinatorInput.Stop stop -> this.parts.stops.begin(stop);
+            case CoordinatorInput.SetPaused request -> this.parts.pauses.begin(request);
             case CoordinatorInput.Update update -> this.parts.registry.updateRequests().begin(update);
             case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);
             case CoordinatorInput.MapFailed failed -> this.parts.mapResponses.failed(failed);
@@ -318,6 +320,7 @@ public final class HubCoordinator {
                 this.parts.quorum.receive(voting);
                 if (voting instanceof VotingMessage.LeaseResponse) {
                     this.parts.stops.leaseRenewed();
+                    this.parts.pauses.leaseRenewed();
                 }
             }
             case Message.Operate _, Message.PollSource _, Message.SourcePolled _, CallMessage _ -> {

@@ -11,6 +11,7 @@ import java.util.Set;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.MapCalls;
@@ -131,7 +132,7 @@ final class LateStarts {
         if (row == null || due == null || this.member.now().isBefore(due)) {
             return false;
         }
-        this.calls.add(new RegistryCommand.Withdraw(key, row.startId(), this.member.nowAsRemoval()));
+        this.calls.add(new RegistryCommand.Withdraw(key, row.startId(), this.member.nowAsRemoval(), Ending.BY_HUB));
         return true;
     }
 

@@ -10,6 +10,7 @@ import io.processhub.Claim;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
@@ -75,6 +76,15 @@ final class LocalChild {
 
     private @Nullable String error;
 
+    /** Why the child is removed. Relevant only in {@link ChildPhase#COMPLETED}. */
+    private Ending ending = Ending.COMPLETED;
+
+    /**
+     * When the running incarnation may next be asked to hand over its state for a pause,
+     * or {@code null} if it has not been asked.
+     */
+    private @Nullable Instant nextPauseAttempt;
+
     /**
      * Create the state of a child that is about to be started.
      * @param arriving whether another member transferred the child to this member
@@ -125,6 +135,18 @@ final class LocalChild {
     /** Return whether the child may be able to hand over its state. */
     boolean mayFreeze() {
         return !this.freezeRejected;
+    }
+
+    Ending ending() {
+        return this.ending;
+    }
+
+    @Nullable Instant nextPauseAttempt() {
+        return this.nextPauseAttempt;
+    }
+
+    void setNextPauseAttempt(@Nullable Instant time) {
+        this.nextPauseAttempt = time;
     }
 
     long epoch() {
@@ -369,6 +391,7 @@ final class LocalChild {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
+        this.nextPauseAttempt = null;
         this.startEpoch = this.claim.epoch();
         this.incarnation++;
         this.claimChangePending = false;
@@ -401,6 +424,8 @@ final class LocalChild {
         RestartDecision decision = this.history.onExit(reason, this.startedAt, now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
+        this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)
+                ? Ending.failed(failure.error()) : Ending.COMPLETED;
         this.relocationPending = this.phase == ChildPhase.PARKED
                 && this.policy.escalation() == RestartPolicy.Escalation.RELOCATE;
         return decision;

@@ -34,13 +34,16 @@ final class MapResponseHandler {
 
     private final StopRequests stops;
 
+    private final PauseRequests pauses;
+
     MapResponseHandler(LocalMember member, MapCalls calls, UpdateRequests updates, StartRequestHandler startHandler,
-            StopRequests stops, Duration retryDelay) {
+            StopRequests stops, PauseRequests pauses, Duration retryDelay) {
         this.member = member;
         this.calls = calls;
         this.updates = updates;
         this.startHandler = startHandler;
         this.stops = stops;
+        this.pauses = pauses;
         this.retryDelay = retryDelay;
     }
 
@@ -56,6 +59,7 @@ final class MapResponseHandler {
             this.calls.applyResponse(command, row);
             this.stops.onResponse(command, row);
             this.updates.onResponse(command, row);
+            this.pauses.onResponse(command, row);
         }
     }
 
@@ -114,6 +118,7 @@ final class MapResponseHandler {
         refused.reasons().forEach(this.startHandler::onRejected);
         refused.reasons().forEach(this.stops::onRejected);
         refused.reasons().forEach(this.updates::onRejected);
+        refused.reasons().forEach(this.pauses::onRejected);
         reconcileLater(refused.reasons().keySet().stream().sorted().toList());
     }
 

@@ -282,6 +282,11 @@ final class Migration {
         if (child.isClaimChangePending()) {
             this.member.outbox().add(child.changeClaim());
         }
+        ChildRecord row = this.view.get(refused.key());
+        if (row != null && row.isPaused()) {
+            // The child is not moving. PausedChildren decides what happens next.
+            return;
+        }
         if (refused.deferred()) {
             this.moves.defer(refused.key(), this.member.now());
         }

@@ -36,6 +36,8 @@ final class MoveRequests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private static final String PAUSED = "the child is paused; resume it first";
+
     private final LocalMember member;
 
     private final LocalChildren children;
@@ -99,6 +101,9 @@ final class MoveRequests {
             @Nullable Claim claim) {
         if (row == null || row.isRemoved()) {
             return "the child does not exist";
+        }
+        if (row.isPaused()) {
+            return PAUSED;
         }
         Member target = up(call.target());
         if (target == null) {
@@ -237,10 +242,11 @@ final class MoveRequests {
     }
 
     /**
-     * Complete the pending moves of a child that has reached its target or was stopped.
+     * Complete the pending moves of a child that has reached its target, or was stopped
+     * or paused.
      */
     void reconcile(ChildKey key, @Nullable ChildRecord row) {
-        if (row == null || row.isRemoved()) {
+        if (row == null || row.isRemoved() || row.isPaused()) {
             this.pinned.remove(key);
         }
         Map<Long, CoordinatorInput.Move> calls = this.pending.get(key);
@@ -248,6 +254,9 @@ final class MoveRequests {
         waiting.forEach((call) -> {
             if (row == null || row.isRemoved()) {
                 end(call, "the child was stopped");
+            }
+            else if (row.isPaused()) {
+                end(call, PAUSED);
             }
             else if (row.claimOf(call.target()) != null) {
                 end(call, null);

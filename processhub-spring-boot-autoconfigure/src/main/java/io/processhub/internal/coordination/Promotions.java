@@ -143,7 +143,7 @@ final class Promotions {
             this.children.stop(child);
             return false;
         }
-        if (!row.isRemoved() && this.roles.permit(row.key(), claim)) {
+        if (!row.isRemoved() && !row.isPaused() && this.roles.permit(row.key(), claim)) {
             follow(child, claim);
         }
         return true;

@@ -239,7 +239,7 @@ final class Quarantine {
     private HealthyChildren healthyAmong(Predicate<ChildRecord> candidates) {
         HealthyChildren found = new HealthyChildren();
         this.view.forEach((row) -> {
-            if (!row.isRemoved() && !row.isPending() && candidates.test(row) && !isSuspect(row)) {
+            if (!row.isRemoved() && !row.isPaused() && !row.isPending() && candidates.test(row) && !isSuspect(row)) {
                 found.add(row);
             }
         });

@@ -57,10 +57,17 @@ final class Reconciler {
 
     private final Quarantine quarantine;
 
+    private final PauseRequests pauses;
+
+    private final PausedChildren paused;
+
     Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
             Restarts restarts, LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler,
             StopRequests stops, MoveRequests moveRequests, Migration migration, Claims claims, Promotions promotions,
-            FailedChildRelocator relocator, ClaimDecisions decisions, Quarantine quarantine) {
+            FailedChildRelocator relocator, ClaimDecisions decisions, Quarantine quarantine, PauseRequests pauses,
+            PausedChildren paused) {
+        this.pauses = pauses;
+        this.paused = paused;
         this.member = member;
         this.quarantine = quarantine;
         this.children = children;
@@ -139,7 +146,8 @@ final class Reconciler {
         ChildRecord row = this.registry.view().get(key);
         this.moveRequests.reconcile(key, row);
         if (this.registry.calls().isBusy(key) || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
-                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)) {
+                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
+                || this.pauses.reconcile(key, row)) {
             return;
         }
         if (row == null) {
@@ -148,6 +156,12 @@ final class Reconciler {
         }
         Claim claim = row.claimOf(this.member.self());
         LocalChild child = this.children.get(key);
+        if (child != null && row.isPaused()) {
+            this.paused.cancelMove(row, child, claim);
+        }
+        else if (child != null) {
+            child.setNextPauseAttempt(null);
+        }
         if (child != null && (claim == null || !this.promotions.follows(child, row, claim))) {
             child = lostClaim(row, child, claim);
         }
@@ -214,20 +228,23 @@ final class Reconciler {
             reconcileNewerClaim(row, claim, child);
             return;
         }
-        if (claim.incarnation() > child.incarnation() && !row.isRemoved()) {
+        if (claim.incarnation() > child.incarnation() && !row.isRemoved() && !row.isPaused()) {
             this.restarts.beginRestart(child);
         }
         if (child.isRunningOrFreezing() && this.roles.isTakenAway(child) && !this.migration.isRetiring(row)) {
             this.children.abort(child);
             return;
         }
-        if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)) {
+        if (row.isPaused() && child.phase() != ChildPhase.STOPPING && child.phase() != ChildPhase.COMPLETED) {
+            this.paused.reconcile(row, claim, child);
+        }
+        else if (child.isOutdated() && !row.isRemoved() && !this.migration.isRetiring(row)) {
             this.restarts.endOutdated(child);
         }
         else if (child.phase() == ChildPhase.COMPLETED) {
             this.registry.calls()
-                .add(new RegistryCommand.Complete(row.key(), claim.member(), claim.epoch(),
-                        this.member.nowAsRemoval()));
+                .add(new RegistryCommand.Complete(row.key(), claim.member(), claim.epoch(), this.member.nowAsRemoval(),
+                        child.ending()));
         }
         else if (row.isRemoved() && !child.phase().hasThread()) {
             this.claims.release(row, claim);
@@ -244,8 +261,8 @@ final class Reconciler {
                 .add(new RegistryCommand.Update(row.key(), claim.member(), claim.epoch(), report.state(),
                         report.incarnation(), report.error()));
         }
-        else if (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key()) || this.member.isDraining()
-                || this.promotions.needsDecision(row, claim)) {
+        else if (!row.isPaused() && (child.phase() == ChildPhase.STOPPED || this.children.mayMove(row.key())
+                || this.member.isDraining() || this.promotions.needsDecision(row, claim))) {
             this.decisions.add(row);
         }
     }
@@ -255,7 +272,7 @@ final class Reconciler {
      * it runs under. The child has yet to switch to that claim, or to end.
      */
     private void reconcileNewerClaim(ChildRecord row, Claim claim, LocalChild child) {
-        if (child.isRunningOrFreezing() && row.isRemoved()) {
+        if (child.isRunningOrFreezing() && (row.isRemoved() || row.isPaused())) {
             this.children.stop(child);
         }
         else if (child.phase() == ChildPhase.RUNNING && this.roles.isAhead(row.key(), claim)) {
@@ -268,7 +285,7 @@ final class Reconciler {
      * started here. It does not matter which member created the claim.
      */
     private void reconcileGranted(ChildRecord row, Claim claim) {
-        if (row.isRemoved()) {
+        if (row.isRemoved() || row.isPaused()) {
             this.claims.release(row, claim);
         }
         else if (this.member.isDraining()) {

@@ -114,8 +114,12 @@ final class Roles {
      */
     boolean handsOver(LocalChild child) {
         boolean exclusive = EntityKeys.isEntity(child.key()) || ScheduleKeys.isSchedule(child.key().value());
-        return (exclusive || this.strategies.handsOver())
-                && (this.strategies.copies() == 1 || child.role() == Role.ACTIVE && this.strategies.hasOneActive());
+        return (exclusive || this.strategies.handsOver()) && ownsState(child);
+    }
+
+    /** Return whether a replica is the sole replica or the single active one. */
+    boolean ownsState(LocalChild child) {
+        return this.strategies.copies() == 1 || child.role() == Role.ACTIVE && this.strategies.hasOneActive();
     }
 
     /**

@@ -123,7 +123,7 @@ final class StalledChildren {
      * not expected to run.
      */
     private @Nullable StallStep step(ChildRecord row) {
-        if (row.isRemoved()) {
+        if (row.isRemoved() || row.isPaused()) {
             return null;
         }
         Claim claim = row.claimOf(this.member.self());

@@ -21,6 +21,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -219,7 +220,8 @@ final class StartRequestHandler {
         if (child != null && !child.phase().hasThread()) {
             child.awaitStart();
         }
-        this.calls.add(new RegistryCommand.Withdraw(row.key(), order.request, this.member.nowAsRemoval()));
+        this.calls.add(new RegistryCommand.Withdraw(row.key(), order.request, this.member.nowAsRemoval(),
+                Ending.failed(order.unbuilt)));
         return true;
     }
 
@@ -248,6 +250,11 @@ final class StartRequestHandler {
         if (row != null && row.isRemoved() && (order.unlessStopped || row.startId() == order.request)) {
             // The child has been stopped. Reject the request, which would undo that stop.
             fail(order, new ChildError.Refused(row.key(), Message.StartResponse.STOPPED));
+            return true;
+        }
+        if (row != null && row.isPaused() && row.startId() == order.request && this.roles.live(row).isEmpty()) {
+            // No member claims a paused child, so there is no claim to wait for.
+            fail(order, new ChildError.Refused(row.key(), "it was paused while it was starting; resume or stop it"));
             return true;
         }
         if (row == null || row.isRemoved() || row.startId() == order.request && isAwaited(order, row)) {

@@ -200,7 +200,7 @@ final class StartRequests {
      */
     private void checkReplicas(PendingStart start, ChildKey key) {
         ChildRecord row = this.registry.view().get(key);
-        boolean runs = row != null && !row.isRemoved() && row.startId() == start.call().request();
+        boolean runs = row != null && !row.isRemoved() && !row.isPaused() && row.startId() == start.call().request();
         if (row != null && runs && start.lacksReplicas(key, this.roles.live(row))) {
             PendingStart former = this.awaitingReplicas.put(key, start);
             if (former != null && former != start) {

@@ -188,8 +188,8 @@ final class StopRequests {
      */
     private static RegistryCommand removal(Stop stop, ChildKey key, @Nullable ChildRecord row) {
         stop.bindTo(row);
-        return (stop.startId == null) ? new RegistryCommand.Remove(key, stop.call.begunAt)
-                : new RegistryCommand.Withdraw(key, stop.startId, stop.call.begunAt);
+        return (stop.startId == null) ? new RegistryCommand.Remove(key, stop.call.begunAt, stop.call.call.ending())
+                : new RegistryCommand.Withdraw(key, stop.startId, stop.call.begunAt, stop.call.call.ending());
     }
 
     private static List<MemberId> holders(ChildRecord row) {

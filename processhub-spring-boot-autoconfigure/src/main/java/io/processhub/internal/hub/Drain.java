@@ -199,7 +199,7 @@ final class Drain {
         all.addAll(Objects.requireNonNullElse(this.children.get(), Set.of()));
         for (ChildKey key : all) {
             ChildRecord row = this.view.get(key);
-            if (row != null && !row.isRemoved()) {
+            if (row != null && !row.isRemoved() && !row.isPaused()) {
                 Optional<MemberId> holder = row.claims()
                     .stream()
                     .map(Claim::member)

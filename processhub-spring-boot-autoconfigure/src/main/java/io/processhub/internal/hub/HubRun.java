@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.processhub.ChildEnding;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.HubNotRunningException;
@@ -17,6 +20,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubException;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.CallerContext;
@@ -38,6 +42,7 @@ import io.processhub.internal.event.HubListener;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -45,6 +50,7 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.RegistryMap;
@@ -85,6 +91,8 @@ final class HubRun {
     private final String hubId;
 
     private final Cluster cluster;
+
+    private final RegistryMap map;
 
     private final Arbiter arbiter;
 
@@ -160,6 +168,7 @@ final class HubRun {
             ExecutionSettings execution) {
         this.hubId = settings.hubId();
         this.cluster = cluster;
+        this.map = map;
         this.arbiter = arbiter;
         this.listener = listener;
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
@@ -182,8 +191,7 @@ final class HubRun {
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
                 new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        (key) -> map.apply(List.of(RegistryCommand.read(key))).thenApply(List::getFirst),
-                        this.entities::activate),
+                        this::read, this.entities::activate),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         // Use the cluster's time, because members compare each other's timestamps in
@@ -229,6 +237,30 @@ final class HubRun {
     /** Return whether this member may activate entities and start schedules. */
     private boolean isReady() {
         return this.upgraded && this.gate.isOpen() && this.coordinator.quorum().held();
+    }
+
+    private CompletionStage<@Nullable ChildRecord> read(ChildKey key) {
+        return this.map.apply(List.of(RegistryCommand.read(key))).thenApply(List::getFirst);
+    }
+
+    /**
+     * Look up how a child ended. The registry map is read unless the view has the
+     * tombstone, because members do not pass tombstones on to a member that joins later.
+     */
+    CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
+        Optional<ChildEnding> known = Ending.of(this.view.get(key));
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known);
+        }
+        this.gate.requireChanges();
+        // Run the caller's callbacks on a thread of their own, not on one of Hazelcast's.
+        return read(key).handleAsync((@Nullable ChildRecord row, @Nullable Throwable failure) -> {
+            if (failure != null) {
+                throw new ProcessHubException(
+                        "Failed to read the registry record of child '" + key + "': " + FailureText.withRoot(failure));
+            }
+            return Ending.of(row);
+        }, Threads.virtual("processhub-answer")::start).toCompletableFuture();
     }
 
     private boolean isClaimed(ChildKey key) {

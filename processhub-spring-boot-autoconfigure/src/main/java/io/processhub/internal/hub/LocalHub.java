@@ -12,6 +12,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -224,6 +225,22 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
         return guard(this.run.requests().stop(keys), keys::contains, "stop()");
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {
+        CompletableFuture<UpdateResult> result = this.run.requests().setPaused(keys, paused);
+        return paused ? guard(result, keys::contains, "pause()") : result;
+    }
+
+    @Override
+    public CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
+        return this.run.ended(key);
+    }
+
+    /** Return whether a child type of this member is an entity type. */
+    public boolean isEntityType(String type) {
+        return this.types.names().contains(type) && this.types.idleTimeout(type) != null;
     }
 
     @Override

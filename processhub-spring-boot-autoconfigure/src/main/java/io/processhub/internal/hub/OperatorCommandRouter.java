@@ -11,6 +11,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.protocol.Message.Operate;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Requester;
 import org.slf4j.Logger;
 
 /**
@@ -31,7 +32,7 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
 
     /** Run an endpoint action, attributing it to the named operator in the log. */
     static <T> T runAsOperator(String name, Supplier<T> action) {
-        return ScopedValue.where(OPERATOR, name).call(action::get);
+        return ScopedValue.where(OPERATOR, name).call(() -> Requester.runAs("operator " + name, action));
     }
 
     /** Log an action and who requested it. */

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildMoveException;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStartException;
 import io.processhub.Claim;
@@ -27,8 +28,11 @@ import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
@@ -42,6 +46,9 @@ final class Requests {
      * retried before the call to the entity times out.
      */
     private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The maximum number of children listed in a log message. */
+    private static final int MAX_LISTED = 20;
 
     private static final Logger log = EscapingLogger.of(Requests.class);
 
@@ -180,7 +187,8 @@ final class Requests {
 
     private void encode(ChildSpec spec, List<ChildSpec> encoded, List<ChildError> errors) {
         try {
-            encoded.add(DurableRecords.marked(spec.args(this.types.encode(spec)), this.types.isDurable(spec.type())));
+            encoded.add(DurableRecords.marked(ReservedMetadata.removeFrom(spec).args(this.types.encode(spec)),
+                    this.types.isDurable(spec.type())));
         }
         catch (ChildTypes.UnknownTypeException ex) {
             errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));
@@ -207,7 +215,7 @@ final class Requests {
             return CompletableFuture.completedFuture(doubtful ? rolledBack(result, List.of()) : result);
         }
         try {
-            return stop(List.copyOf(keys)).thenApply((stopped) -> rolledBack(result, stopped.errors()));
+            return stop(List.copyOf(keys), Ending.BY_HUB).thenApply((stopped) -> rolledBack(result, stopped.errors()));
         }
         catch (ProcessHubException ex) {
             return CompletableFuture.completedFuture(rolledBack(result,
@@ -239,11 +247,27 @@ final class Requests {
         return call.future();
     }
 
+    CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {
+        this.gate.requireChanges();
+        if (!keys.isEmpty()) {
+            OperatorCommandRouter.logRequest(this.hubId,
+                    (paused ? "pause " : "resume ") + keys.subList(0, Math.min(keys.size(), MAX_LISTED))
+                            + ((keys.size() > MAX_LISTED) ? " and " + (keys.size() - MAX_LISTED) + " more" : ""));
+        }
+        var call = this.updates.begin();
+        this.loop.accept(new CoordinatorInput.SetPaused(call.number(), keys, paused, TIMEOUT));
+        return call.future();
+    }
+
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
+        return stop(keys, Requester.current().map(Ending::stoppedBy).orElse(Ending.BY_APPLICATION));
+    }
+
+    CompletableFuture<StopResult> stop(List<ChildKey> keys, Ending ending) {
         this.gate.requireChanges();
         OperatorCommandRouter.logOperatorRequest(this.hubId, "stop " + keys);
         var call = this.stops.begin();
-        this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT));
+        this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT, ending));
         return call.future();
     }
 
@@ -260,6 +284,10 @@ final class Requests {
     /** Restart a child, preferring a replica that is parked. */
     void restart(ChildKey key) {
         this.gate.requireChanges();
+        if (this.view.find(key).filter(ChildRecord::isPaused).isPresent()) {
+            throw new IllegalArgumentException(
+                    "Child '" + key + "' cannot be restarted because it is paused. Resume it instead.");
+        }
         Claim claim = this.view.find(key)
             .flatMap((row) -> row.claims()
                 .stream()

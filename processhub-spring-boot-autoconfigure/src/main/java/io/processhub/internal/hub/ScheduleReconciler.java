@@ -13,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -90,7 +91,7 @@ final class ScheduleReconciler implements Runnable {
         }
         else if (!removed.isEmpty()) {
             log.info("Removing the schedules {}, because no member declares them any longer.", removed);
-            this.request = this.requests.stop(removed);
+            this.request = this.requests.stop(removed, Ending.BY_HUB);
         }
     }
 

@@ -96,12 +96,35 @@ public sealed interface CoordinatorInput {
      * @param request the request ID, which is unique in the cluster and never reused
      * @param timeout how long to wait for responses, in addition to the children's grace
      * period
+     * @param ending names who requested the stop
      */
-    record Stop(long request, List<ChildKey> keys, Duration timeout) implements CoordinatorInput {
+    record Stop(long request, List<ChildKey> keys, Duration timeout, Ending ending) implements CoordinatorInput {
 
         public Stop {
             keys = List.copyOf(keys);
         }
+
+        public Stop(long request, List<ChildKey> keys, Duration timeout) {
+            this(request, keys, timeout, Ending.BY_APPLICATION);
+        }
+
+    }
+
+    /**
+     * The application requests that children be paused or resumed. Results in
+     * {@link Effect.CompleteUpdate}.
+     *
+     * @param request the request ID, which is unique in the cluster and never reused
+     * @param keys the distinct keys of the children
+     * @param timeout how long to wait for responses, in addition to the children's grace
+     * period
+     */
+    record SetPaused(long request, List<ChildKey> keys, boolean paused, Duration timeout) implements CoordinatorInput {
+
+        public SetPaused {
+            keys = List.copyOf(keys);
+        }
+
     }
 
     /**

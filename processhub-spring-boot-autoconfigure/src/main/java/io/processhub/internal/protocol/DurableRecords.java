@@ -78,15 +78,16 @@ public final class DurableRecords {
 
     /**
      * Return whether a change must be persisted before it is acknowledged. That is the
-     * case if the child was started, updated or stopped. A new epoch is persisted only
-     * when it enters a new block of {@link RegistryCommand#UNSEEN} epochs, so most epochs
-     * need no write. After a full restart of the cluster, {@link #nextEpoch} skips the
-     * rest of the block, so no epoch is reused.
+     * case if the child was started, updated, paused, resumed or stopped. A new epoch is
+     * persisted only when it enters a new block of {@link RegistryCommand#UNSEEN} epochs,
+     * so most epochs need no write. After a full restart of the cluster,
+     * {@link #nextEpoch} skips the rest of the block, so no epoch is reused.
      * @param before the previous record, or {@code null} if there was none
      */
     public static boolean mustPersist(@Nullable ChildRecord before, ChildRecord after) {
         return before == null || before.startId() != after.startId() || before.removedAt() != after.removedAt()
-                || before.revision() != after.revision() || block(before.epoch()) != block(after.epoch());
+                || before.revision() != after.revision() || before.pauseRevision() != after.pauseRevision()
+                || before.isPaused() != after.isPaused() || block(before.epoch()) != block(after.epoch());
     }
 
     private static long block(long epoch) {

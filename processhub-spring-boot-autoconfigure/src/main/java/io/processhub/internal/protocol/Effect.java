@@ -166,7 +166,7 @@ public sealed interface Effect {
     record CompleteStart(long request, StartResult result) implements Effect {
     }
 
-    /** Complete an update request. */
+    /** Complete a request to update, pause or resume children. */
     record CompleteUpdate(long request, UpdateResult result) implements Effect {
     }
 

@@ -35,6 +35,9 @@ public sealed interface Message
     /** The first protocol version with entities, alarms and idempotency keys. */
     int ENTITY_PROTOCOL = 2;
 
+    /** The first protocol version in which children can be paused. */
+    int PAUSE_PROTOCOL = 2;
+
     /**
      * Introduces the sender as a member that runs the hub.
      *

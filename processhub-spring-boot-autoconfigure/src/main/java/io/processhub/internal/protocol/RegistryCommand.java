@@ -2,7 +2,9 @@ package io.processhub.internal.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -86,7 +88,7 @@ public sealed interface RegistryCommand {
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
-            if (current == null || current.isRemoved() || current.epoch() != this.expectedEpoch
+            if (current == null || current.isRemoved() || current.isPaused() || current.epoch() != this.expectedEpoch
                     || current.claimOf(this.member) != null) {
                 return current;
             }
@@ -160,7 +162,8 @@ public sealed interface RegistryCommand {
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             Claim held = (current == null) ? null : current.claimOf(this.member);
-            if (current == null || held == null || current.isRemoved() || current.epoch() != this.expectedEpoch) {
+            if (current == null || held == null || current.isRemoved() || current.isPaused()
+                    || current.epoch() != this.expectedEpoch) {
                 return current;
             }
             long epoch = Math.max(current.epoch() + 1, this.minEpoch);
@@ -216,8 +219,15 @@ public sealed interface RegistryCommand {
      * that the sender knows. It must also be at least the current time in milliseconds
      * since 1970, so that the more recent change wins if both sides of a partition
      * changed the spec.
+     * @param keepsPause whether the record's pause entries are retained. It is
+     * {@code false} in commands from versions without pauses, which expect to get exactly
+     * their spec back.
      */
-    record ChangeSpec(ChildSpec spec, long revision) implements RegistryCommand {
+    record ChangeSpec(ChildSpec spec, long revision, boolean keepsPause) implements RegistryCommand {
+
+        public ChangeSpec(ChildSpec spec, long revision) {
+            this(spec, revision, true);
+        }
 
         @Override
         public ChildKey key() {
@@ -227,14 +237,38 @@ public sealed interface RegistryCommand {
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             if (current == null || current.isRemoved() || current.revision() >= this.revision
-                    || current.spec().equals(this.spec) || !current.spec().type().equals(this.spec.type())) {
+                    || !current.spec().type().equals(this.spec.type())) {
                 return current;
             }
-            // Retain the version of a record that was loaded from the durable store. The
-            // member that takes the child over recognizes such a record by its version.
-            long version = DurableRecords.isRecovered(current) ? current.version() : current.version() + 1;
-            return new ChildRecord(this.spec, current.epoch(), version, current.claims(), current.startId(), 0,
-                    this.revision);
+            ChildSpec next = this.keepsPause ? current.withOwnPause(this.spec) : this.spec;
+            return next.equals(current.spec()) ? current : withSpec(current, next, this.revision);
+        }
+
+    }
+
+    /**
+     * Pauses or resumes a child. The members that run a paused child end it and release
+     * their claims, and no member takes a claim until the child is resumed. Resuming a
+     * child that has never been paused changes nothing.
+     *
+     * @param startId the ID of the request that started the child, so that a delayed
+     * command does not affect a later child with the same ID
+     * @param revision the new {@linkplain ChildRecord#pauseRevision() pause revision},
+     * chosen like the revision of {@link ChangeSpec}
+     */
+    record SetPaused(ChildKey key, long startId, boolean paused, long revision) implements RegistryCommand {
+
+        @Override
+        public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
+            if (current == null || current.isRemoved() || current.startId() != this.startId
+                    || current.pauseRevision() >= this.revision
+                    || !this.paused && !current.isPaused() && current.pauseRevision() == 0) {
+                return current;
+            }
+            ChildSpec next = ReservedMetadata.removeFrom(current.spec())
+                .metadata(ChildRecord.PAUSE_REVISION_METADATA, Long.toString(this.revision));
+            return withSpec(current, this.paused ? next.metadata(ChildRecord.PAUSED_METADATA, "true") : next,
+                    current.revision());
         }
 
     }
@@ -244,13 +278,19 @@ public sealed interface RegistryCommand {
      * child.
      *
      * @param now the current time in milliseconds since 1970; must not be 0
+     * @param ending the reason, or {@code null} in commands from versions that store none
      */
-    record Remove(ChildKey key, long now) implements RegistryCommand {
+    record Remove(ChildKey key, long now, @Nullable Ending ending) implements RegistryCommand {
+
+        public Remove(ChildKey key, long now) {
+            this(key, now, null);
+        }
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             return (current == null || current.isRemoved()) ? current
-                    : changed(current, current.epoch(), current.claims(), this.now);
+                    : changed(withEnding(current, this.ending, current.active().orElse(null)), current.epoch(),
+                            current.claims(), this.now);
         }
 
     }
@@ -261,24 +301,36 @@ public sealed interface RegistryCommand {
      *
      * @param startId the ID of the start request
      * @param now the current time in milliseconds since 1970; must not be 0
+     * @param ending the reason, or {@code null} in commands from versions that store none
      */
-    record Withdraw(ChildKey key, long startId, long now) implements RegistryCommand {
+    record Withdraw(ChildKey key, long startId, long now, @Nullable Ending ending) implements RegistryCommand {
+
+        public Withdraw(ChildKey key, long startId, long now) {
+            this(key, startId, now, null);
+        }
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             return (current != null && current.startId() == this.startId)
-                    ? new Remove(this.key, this.now).apply(current) : current;
+                    ? new Remove(this.key, this.now, this.ending).apply(current) : current;
         }
 
     }
 
     /**
-     * Releases a claim and marks the child as stopped, because it has completed.
+     * Releases a claim and marks the child as stopped, because it has completed, or has
+     * failed and is not restarted.
      *
      * @param epoch the epoch of the claim
      * @param now the current time in milliseconds since 1970; must not be 0
+     * @param ending the reason, or {@code null} in commands from versions that store none
      */
-    record Complete(ChildKey key, MemberId member, long epoch, long now) implements RegistryCommand {
+    record Complete(ChildKey key, MemberId member, long epoch, long now,
+            @Nullable Ending ending) implements RegistryCommand {
+
+        public Complete(ChildKey key, MemberId member, long epoch, long now) {
+            this(key, member, epoch, now, null);
+        }
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
@@ -287,7 +339,8 @@ public sealed interface RegistryCommand {
                 return current;
             }
             List<Claim> claims = without(current, held);
-            return changed(current, current.epoch(), claims, current.isRemoved() ? current.removedAt() : this.now);
+            return current.isRemoved() ? changed(current, current.epoch(), claims, current.removedAt())
+                    : changed(withEnding(current, this.ending, held), current.epoch(), claims, this.now);
         }
 
     }
@@ -365,12 +418,29 @@ public sealed interface RegistryCommand {
         return others;
     }
 
+    private static ChildRecord withSpec(ChildRecord row, ChildSpec spec, long revision) {
+        // Retain the version of a record that was loaded from the durable store. The
+        // member that takes the child over recognizes such a record by its version.
+        long version = DurableRecords.isRecovered(row) ? row.version() : row.version() + 1;
+        return new ChildRecord(spec, row.epoch(), version, row.claims(), row.startId(), 0, revision);
+    }
+
+    private static ChildRecord withEnding(ChildRecord row, @Nullable Ending ending, @Nullable Claim claim) {
+        return (ending == null) ? row : new ChildRecord(ending.addTo(row.spec(), claim), row.epoch(), row.version(),
+                row.claims(), row.startId(), row.removedAt(), row.revision());
+    }
+
     private static ChildRecord changed(ChildRecord row, long epoch, List<Claim> claims, long removedAt) {
         ChildSpec spec = row.spec();
         if (removedAt != 0 && claims.isEmpty()) {
             // Records of stopped children can be numerous and long-lived, so retain only
-            // what is needed to keep the child stopped.
-            spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), DurableRecords.marker(spec), null,
+            // what is needed to keep the child stopped and to report how it ended.
+            Map<String, String> metadata = new TreeMap<>(DurableRecords.marker(spec));
+            String ending = spec.metadata().get(Ending.METADATA);
+            if (ending != null) {
+                metadata.put(Ending.METADATA, ending);
+            }
+            spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), metadata, null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }
         return new ChildRecord(spec, epoch, row.version() + 1, claims, row.startId(), removedAt, row.revision());

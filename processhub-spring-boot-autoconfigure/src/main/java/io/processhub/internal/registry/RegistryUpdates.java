@@ -75,6 +75,11 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
      * took it, that version names no member.
      */
     private ChildRecord origin(ChildRecord old, ChildRecord row) {
+        if (row.isPaused()) {
+            // A child that is resumed on another member has not moved.
+            this.lastActive.remove(row.key());
+            return old;
+        }
         if (row.active().isEmpty() && !row.isRemoved()) {
             if (old.active().isPresent()) {
                 this.lastActive.put(row.key(), old);

@@ -159,7 +159,7 @@ public final class RegistryView implements Hub.Registry {
             return 0;
         }
         long hash = TextHash.of(row.key().value()) + row.epoch() * 31 + row.version() * 17 + row.removedAt()
-                + row.revision() * 13;
+                + row.revision() * 13 + (row.isPaused() ? 1 : 0);
         for (Claim claim : row.claims()) {
             hash = hash * 31 + claim.member().value().hashCode();
             hash = hash * 31 + claim.epoch();

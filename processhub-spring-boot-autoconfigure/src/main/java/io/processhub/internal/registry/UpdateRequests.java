@@ -131,7 +131,7 @@ public final class UpdateRequests {
             return;
         }
         ChildError error = error(change.spec(), row);
-        if (error != null || row != null && row.spec().equals(change.spec())) {
+        if (error != null || row != null && row.spec().equals(row.withOwnPause(change.spec()))) {
             ChildRecord known = this.view.get(command.key());
             boolean lost = row == null && known != null && !known.isRemoved();
             if (!lost) {

@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
+import io.processhub.internal.protocol.ReservedMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param changed the children whose spec has changed
  * @param retyped the children whose type has changed, which must be stopped first
  * @param removed the children that the source no longer returns
- * @param foreign errors for children that belong to another source
+ * @param rejected errors for children that belong to another source, or whose type cannot
+ * change yet
  */
 record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKey> retyped, List<ChildKey> removed,
-        List<ChildError> foreign) {
+        List<ChildError> rejected) {
 
     /**
      * Compute the difference. Children that changed after the poll began are left alone,
@@ -55,15 +57,19 @@ record Difference(List<ChildSpec> missing, List<ChildSpec> changed, List<ChildKe
         String owner = row.spec().metadata().get(ChildSource.METADATA);
         boolean changedSince = before != null
                 && (before.revision() != row.revision() || before.startId() != row.startId());
-        if (row.spec().equals(wanted) || changedSince || owner == null && !mandate.starts()
+        if (ReservedMetadata.removeFrom(row.spec()).equals(wanted) || changedSince || owner == null && !mandate.starts()
                 || !mandate.mayChange(row)) {
             return;
         }
         if (owner != null && !owner.equals(name)) {
-            this.foreign.add(new ChildError.Refused(wanted.key(), "it already belongs to the source '" + owner + "'"));
+            this.rejected.add(new ChildError.Refused(wanted.key(), "it already belongs to the source '" + owner + "'"));
         }
         else if (row.spec().type().equals(wanted.type())) {
             this.changed.add(wanted);
+        }
+        else if (row.isPaused()) {
+            this.rejected.add(new ChildError.Refused(wanted.key(),
+                    "it is paused, so its type changes to '" + wanted.type() + "' only when it is resumed"));
         }
         else {
             this.retyped.add(wanted.key());

@@ -32,6 +32,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -283,7 +284,7 @@ final class SourceLoop {
         Difference difference = Difference.between(this.name, before, answer, this.hub.registry()::find,
                 this.permission);
         List<ChildError> errors = new ArrayList<>(answer.errors());
-        errors.addAll(difference.foreign());
+        errors.addAll(difference.rejected());
         this.retyped.removeIf((key) -> this.hub.registry().find(key).isPresent());
         this.retyped.addAll(difference.retyped());
         List<ChildKey> gone = stoppable(difference.removed(), before.size(), taken);
@@ -390,10 +391,14 @@ final class SourceLoop {
     }
 
     private int stop(List<ChildKey> keys, List<ChildError> errors) throws InterruptedException {
-        return inBatches(keys.stream().map(ChildKey::value).toList(), this.operations::stopAll, (result) -> {
-            result.errors().stream().filter((error) -> !(error instanceof ChildError.NotFound)).forEach(errors::add);
-            return result.stopped().size();
-        });
+        return inBatches(keys.stream().map(ChildKey::value).toList(),
+                (ids) -> Requester.runAs("source " + this.name, () -> this.operations.stopAll(ids)), (result) -> {
+                    result.errors()
+                        .stream()
+                        .filter((error) -> !(error instanceof ChildError.NotFound))
+                        .forEach(errors::add);
+                    return result.stopped().size();
+                });
     }
 
     private static <T, R> int inBatches(List<T> all, Function<Collection<T>, Future<R>> call,

@@ -17,6 +17,7 @@ import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.type.ChildTypes;
 
 /**
@@ -35,9 +36,9 @@ record SourceSnapshot(Map<ChildKey, ChildSpec> specs, Set<ChildKey> named, List<
     static SourceSnapshot of(String name, ChildSource source, ChildTypes types) throws Exception {
         SourceSnapshot answer = new SourceSnapshot(new LinkedHashMap<>(), new LinkedHashSet<>(), new ArrayList<>());
         try (Stream<ChildSpec> children = source.children()) {
-            children.forEach((spec) -> answer.add(
-                    DurableRecords.marked(spec.metadata(ChildSource.METADATA, name), types.isDurable(spec.type())),
-                    types));
+            children.forEach((spec) -> answer
+                .add(DurableRecords.marked(ReservedMetadata.removeFrom(spec).metadata(ChildSource.METADATA, name),
+                        types.isDurable(spec.type())), types));
         }
         return answer;
     }

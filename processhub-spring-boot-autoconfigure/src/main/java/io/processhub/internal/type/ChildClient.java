@@ -25,6 +25,7 @@ import io.processhub.CallOptions;
 import io.processhub.CallTimeout;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.ChildPausedException;
 import io.processhub.HubNotRunningException;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
@@ -313,6 +314,7 @@ public final class ChildClient implements InvocationHandler {
         }
         catch (ExecutionException ex) {
             throw switch (ex.getCause()) {
+                case ChildPausedException paused -> new ChildPausedException(paused.key());
                 case ChildCallException call ->
                     new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown());
                 case HubNotRunningException closed -> closed;

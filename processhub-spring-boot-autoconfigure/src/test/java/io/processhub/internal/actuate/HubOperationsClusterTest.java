@@ -53,13 +53,12 @@ class HubOperationsClusterTest {
         await().until(() -> CLUSTER.readOnly().hub().find("victim").isEmpty());
         Response again = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
         assertThat(again.status()).isEqualTo(404);
-        assertThat(again.detail()).isEqualTo("there is no child 'victim'");
+        assertThat(again.detail()).startsWith("child 'victim' has ended: it was stopped by operator anonymous at ");
         List<AuditEvent> events = events("PROCESSHUB_STOP", "victim");
         assertThat(events).hasSize(2);
         assertThat(events.getFirst().getPrincipal()).isEqualTo("anonymous");
         assertThat(events.getFirst().getData()).containsEntry("hub", "default").containsEntry("status", 200);
-        assertThat(events.getLast().getData()).containsEntry("status", 404)
-            .containsEntry("refused", "there is no child 'victim'");
+        assertThat(events.getLast().getData()).containsEntry("status", 404).containsEntry("refused", again.detail());
     }
 
     @Test

@@ -86,7 +86,7 @@ class DifferenceTest {
         names(spec("free"), spec("taken"));
         Difference difference = difference(FULL);
         assertThat(difference.changed()).containsExactly(spec("free"));
-        assertThat(difference.foreign()).singleElement()
+        assertThat(difference.rejected()).singleElement()
             .satisfies((error) -> assertThat(error.message()).contains("belongs to the source 'other'"));
     }
 

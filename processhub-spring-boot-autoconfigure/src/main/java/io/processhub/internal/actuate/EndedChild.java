@@ -1,0 +1,70 @@
+package io.processhub.internal.actuate;
+
+import java.util.Optional;
+
+import io.processhub.ChildEnding;
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The endpoint's description of how a child ended.
+ *
+ * @param at the time, in ISO-8601 format
+ * @see ChildEnding
+ */
+public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @Nullable String error,
+        @Nullable String by, String at, @Nullable String member) {
+
+    private static EndedChild of(ChildEnding ending) {
+        MemberId member = ending.member();
+        return new EndedChild(ending.key().value(), ending.type(), ending.outcome(), ending.error(), ending.by(),
+                ending.at().toString(), (member != null) ? member.value() : null);
+    }
+
+    /** Return how a child ended, or reject the request if that is unknown. */
+    public static EndedChild find(OperatedHub hub, ChildKey key) {
+        Optional<ChildEnding> ending;
+        try {
+            ending = HubActions.await(hub.hub().ended(key));
+        }
+        catch (ProcessHubException ex) {
+            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, String.valueOf(ex.getMessage()));
+        }
+        return ending.map(EndedChild::of)
+            .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND,
+                    hub.hub().registry().find(key).isPresent() ? "child '" + key + "' has not ended"
+                            : "no child '" + key + "' is known to have ended; endings are retained for ten minutes"));
+    }
+
+    /**
+     * Return the rejection of a request for a child that does not exist. It describes how
+     * the child ended, if that is known.
+     */
+    public static RejectedRequestException notFound(OperatedHub hub, ChildKey key) {
+        ChildEnding ending = lookUp(hub, key);
+        return (ending == null)
+                ? new RejectedRequestException(RejectedRequestException.NOT_FOUND,
+                        new ChildError.NotFound(key).message())
+                : new RejectedRequestException("child '" + key + "' has ended: " + ending.description(), of(ending));
+    }
+
+    private static @Nullable ChildEnding lookUp(OperatedHub hub, ChildKey key) {
+        try {
+            return HubActions.await(hub.hub().ended(key)).orElse(null);
+        }
+        catch (ProcessHubException ex) {
+            // The ending only adds detail, so the response stays 404 without it.
+            return null;
+        }
+    }
+
+    /**
+     * A {@link Problem} that concerns a child that has ended.
+     */
+    public record EndedProblem(String title, int status, String detail, EndedChild ended) {
+    }
+
+}

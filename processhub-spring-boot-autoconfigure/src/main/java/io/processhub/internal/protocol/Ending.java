@@ -1,0 +1,76 @@
+package io.processhub.internal.protocol;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Optional;
+
+import io.processhub.ChildEnding;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reason why a registry command ends a child. It is stored as one metadata entry of
+ * the child's tombstone, so that the format of registry records stays the same.
+ *
+ * @param detail the error of a failed child, or who stopped a stopped child
+ */
+public record Ending(ChildEnding.Outcome outcome, String detail) {
+
+    public static final Ending COMPLETED = new Ending(ChildEnding.Outcome.COMPLETED, "");
+
+    /** A stop that the application requested. */
+    public static final Ending BY_APPLICATION = stoppedBy("application");
+
+    /** A stop that the hub decided on by itself. */
+    public static final Ending BY_HUB = stoppedBy("hub");
+
+    /** The entry's value consists of three lines: outcome, member and detail. */
+    static final String METADATA = "processhub.ended";
+
+    public Ending {
+        // Replace NUL and unpaired surrogates, which metadata must not contain.
+        String bounded = detail.substring(0, Math.min(detail.length(), Claim.MAX_ERROR_LENGTH)).replace('\0', '?');
+        detail = new String(bounded.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
+
+    public static Ending failed(String error) {
+        return new Ending(ChildEnding.Outcome.FAILED, error);
+    }
+
+    public static Ending stoppedBy(String requester) {
+        return new Ending(ChildEnding.Outcome.STOPPED, requester);
+    }
+
+    /**
+     * Return the spec with this ending. An entity's spec is left unchanged, because an
+     * entity outlives its activations.
+     * @param claim the claim under which the child ended, if any
+     */
+    ChildSpec addTo(ChildSpec spec, @Nullable Claim claim) {
+        return EntityKeys.isEntity(spec.key()) ? spec : spec.metadata(METADATA,
+                this.outcome + "\n" + ((claim != null) ? claim.member().value() : "") + "\n" + this.detail);
+    }
+
+    /**
+     * Return how a record's child ended. The result is empty if the child has not ended,
+     * or if a version of ProcessHub that stores no endings wrote the tombstone.
+     */
+    public static Optional<ChildEnding> of(@Nullable ChildRecord row) {
+        if (row == null || !row.isRemoved()) {
+            return Optional.empty();
+        }
+        String[] lines = row.spec().metadata().getOrDefault(METADATA, "").split("\n", 3);
+        return Arrays.stream(ChildEnding.Outcome.values())
+            .filter((outcome) -> lines.length == 3 && outcome.name().equals(lines[0]))
+            .findFirst()
+            .map((outcome) -> new ChildEnding(row.key(), row.spec().type(), outcome,
+                    (outcome == ChildEnding.Outcome.FAILED) ? lines[2] : null,
+                    (outcome == ChildEnding.Outcome.STOPPED) ? lines[2] : null, Instant.ofEpochMilli(row.removedAt()),
+                    lines[1].isEmpty() ? null : new MemberId(lines[1])));
+    }
+
+}
