@@ -418,7 +418,7 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     /**
-     * Wait until every child runs on exactly one member.
+     * Wait until every child that is not paused runs on exactly one member.
      * @return the member that runs each child, by child ID
      */
     public Map<String, TestMember> awaitAllRunning() {
@@ -435,6 +435,7 @@ public final class ClusterTestKit implements AutoCloseable {
         this.members.forEach((member) -> member.hub()
             .children()
             .stream()
+            .filter((row) -> !row.isPaused())
             .map(ChildRecord::key)
             .forEach((key) -> ids.add(key.value())));
         return ids.stream().collect(Collectors.toMap((id) -> id, this::running));

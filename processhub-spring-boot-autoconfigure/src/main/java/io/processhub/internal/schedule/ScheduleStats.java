@@ -3,6 +3,7 @@ package io.processhub.internal.schedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 import io.processhub.ChildKey;
@@ -64,15 +65,17 @@ public final class ScheduleStats {
     }
 
     /**
-     * Return how long the next run has been overdue. The result is zero while another
-     * member runs the child. If no member does, it counts from when this method first
-     * noticed.
+     * Return how long the next run has been overdue. The result is zero while the
+     * schedule is paused or another member runs the child. If no member does, it counts
+     * from when this method first noticed.
      */
     public Duration overdue() {
-        Claim claim = this.hub.registry()
-            .find(ChildKey.of(ScheduleKeys.PREFIX + this.name))
-            .flatMap(ChildRecord::active)
-            .orElse(null);
+        Optional<ChildRecord> record = this.hub.registry().find(ChildKey.of(ScheduleKeys.PREFIX + this.name));
+        if (record.filter(ChildRecord::isPaused).isPresent()) {
+            this.due = null;
+            return Duration.ZERO;
+        }
+        Claim claim = record.flatMap(ChildRecord::active).orElse(null);
         if (claim != null && claim.state() != Claim.State.FAILED && !claim.member().equals(this.hub.localMember().id())
                 && this.hub.members().stream().anyMatch((member) -> member.id().equals(claim.member()))) {
             this.due = null;

@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -21,6 +22,7 @@ import org.springframework.boot.actuate.audit.AuditEvent;
 
 import static io.processhub.support.ActuatorCluster.HUB;
 import static io.processhub.support.ActuatorCluster.encoded;
+import static io.processhub.support.ActuatorCluster.ids;
 import static io.processhub.support.ActuatorCluster.stateOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -54,11 +56,68 @@ class HubOperationsClusterTest {
         Response again = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
         assertThat(again.status()).isEqualTo(404);
         assertThat(again.detail()).startsWith("child 'victim' has ended: it was stopped by operator anonymous at ");
+        Response ended = CLUSTER.readOnly().get(HUB + "/ended?id=victim");
+        assertThat(ended.status()).isEqualTo(200);
+        assertThat(ended.body().path("outcome").asString()).isEqualTo("STOPPED");
+        assertThat(ended.body().path("by").asString()).isEqualTo("operator anonymous");
+        assertThat(ended.body().path("member")).isEqualTo(stopped.body().path("stoppedOn").path(0));
+        Response child = CLUSTER.readOnly().get(HUB + "/child?id=victim");
+        assertThat(child.status()).isEqualTo(404);
+        assertThat(child.type()).startsWith("application/problem+json");
+        assertThat(child.body().path("ended")).isEqualTo(ended.body());
+        assertThat(CLUSTER.readOnly().get(HUB + "/ended?id=c00001").detail()).isEqualTo("child 'c00001' has not ended");
+        assertThat(CLUSTER.readOnly().get(HUB + "/ended?id=nobody").status()).isEqualTo(404);
+        assertThat(CLUSTER.readOnly().get(HUB + "/ended").status()).isEqualTo(400);
         List<AuditEvent> events = events("PROCESSHUB_STOP", "victim");
         assertThat(events).hasSize(2);
         assertThat(events.getFirst().getPrincipal()).isEqualTo("anonymous");
         assertThat(events.getFirst().getData()).containsEntry("hub", "default").containsEntry("status", 200);
         assertThat(events.getLast().getData()).containsEntry("status", 404).containsEntry("refused", again.detail());
+    }
+
+    @Test
+    void childrenArePausedAndResumedByIdTagOrType() {
+        WebMember member = CLUSTER.writable();
+        member.hub()
+            .startAll(List.of(ChildSpec.of("Keep-1", "keeper", null).tag("night"),
+                    ChildSpec.of("keep-2", "keeper", null)))
+            .join()
+            .orThrow();
+        member.hub().ask("Keep-1", "a", String.class).join();
+        assertThat(CLUSTER.readOnly().post(HUB + "/pause", "{\"id\":\"Keep-1\"}").status()).isEqualTo(405);
+
+        assertThat(affected("pause", "{\"tag\":\"night\"}")).containsExactly("Keep-1");
+
+        await().untilAsserted(
+                () -> assertThat(CLUSTER.readOnly().get(HUB + "/child?id=Keep-1").body().path("why").asString())
+                    .isEqualTo("The child is paused and runs on no member until it is resumed."));
+        assertThat(member.get(HUB + "/child?id=Keep-1").body().path("state").asString()).isEqualTo("PAUSED");
+        assertThat(member.get(HUB).body().path("states").path("PAUSED").asInt()).isEqualTo(1);
+        assertThat(
+                member.get(HUB + "/children?type=keeper").list("children").map((row) -> row.path("state").asString()))
+            .startsWith("PAUSED")
+            .hasSize(2)
+            .containsOnlyOnce("PAUSED");
+        assertThat(ids(member.get(HUB + "/children?state=paused"))).containsExactly("Keep-1");
+        assertThat(ids(member.get(HUB + "/children?state=pending"))).isEmpty();
+        assertThat(ids(member.get(HUB + "/children?search=kEEP-&limit=1&after=Keep-1"))).containsExactly("keep-2");
+        assertThat(ids(member.get(HUB + "/children?search=eep&tag=night&type=keeper"))).containsExactly("Keep-1");
+        assertThat(ids(member.get(HUB + "/children?search=eep&type=idle"))).isEmpty();
+        assertThat(member.post(HUB + "/restart", "{\"id\":\"Keep-1\"}").detail()).contains("it is paused");
+        assertThat(member.post(HUB + "/move", "{\"id\":\"Keep-1\",\"member\":\"" + member.id() + "\"}").detail())
+            .contains("is paused");
+        assertThat(affected("pause", "{\"type\":\"keeper\"}")).containsExactly("Keep-1", "keep-2");
+        assertThat(affected("resume", "{\"id\":\"Keep-1\"}")).containsExactly("Keep-1");
+        assertThat(member.hub().ask("Keep-1", "b", String.class).join()).isEqualTo("ab");
+        assertThat(events("PROCESSHUB_RESUME", "Keep-1")).hasSize(1);
+        assertThat(member.context().getBean(WebMember.AuditRecorder.class).types()).contains("PROCESSHUB_PAUSE");
+        member.hub().stopAll(List.of("Keep-1", "keep-2")).join().orThrow();
+    }
+
+    private static Stream<String> affected(String operation, String body) {
+        Response response = CLUSTER.writable().post(HUB + "/" + operation, body);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.list("ids").map(JsonNode::asString);
     }
 
     @Test
@@ -78,6 +137,13 @@ class HubOperationsClusterTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`',
             textBlock = """
                     400 | stop               | {}                 | id: not set (expected: the ID of a child)
+                    400 | pause              | {}                 | id, tag, type: 0 are set (expected: exactly one)
+                    400 | resume             | {"id": "a", "tag": "fx"} | id, tag, type: 2 are set (expected: exactly one)
+                    400 | pause              | {"tags": "fx"}     | tags: unknown parameter (expected: id, tag, type)
+                    404 | pause              | {"id": "nobody"}   | there is no child 'nobody'
+                    404 | pause              | {"tag": "none"}    | no child has the tag 'none'
+                    404 | resume             | {"type": "none"}   | no child has the type 'none'
+                    409 | pause              | {"id": "@entity/a/1"} | an entity cannot be paused
                     400 | reset-cluster-size | {}                 | members: not set (expected: 1 or more)
                     400 | reset-cluster-size | {"members": "two"} | members: two (expected: 1 or more)
                     400 | reset-cluster-size | {"members": 0}     | members: 0 (expected: 1 or more)

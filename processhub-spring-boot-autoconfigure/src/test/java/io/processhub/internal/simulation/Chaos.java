@@ -50,6 +50,18 @@ final class Chaos {
         };
     }
 
+    /** Run with frequent pauses, resumes and updates of children. */
+    static int pausing(long seed, PartitionToleranceStrategy tolerance, boolean replicated) {
+        return run(seed, null, tolerance, (run) -> {
+            if (replicated) {
+                run.simulation().setup().useRedundancy(WARM_STANDBY);
+            }
+            run.withPauses();
+            run.withChanges();
+            run.play();
+        });
+    }
+
     /** Run with frequent updates of the children's arguments. */
     static int changing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
         return run(seed, bug, tolerance, (run) -> {

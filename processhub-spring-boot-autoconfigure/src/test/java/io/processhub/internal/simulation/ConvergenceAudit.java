@@ -57,6 +57,7 @@ final class ConvergenceAudit {
         compareArguments(map);
         Set<ChildKey> missing = new TreeSet<>(this.simulation.client().expectedRunning());
         missing.removeAll(running.keys());
+        missing.removeAll(comparePauses(map, running));
         if (!missing.isEmpty()) {
             throw new AssertionError("children were lost: " + missing + describe(missing));
         }
@@ -91,6 +92,35 @@ final class ConvergenceAudit {
                 .map((key) -> key + " " + Optional.ofNullable(map.row(key)).map((row) -> row.spec().args()))
                 .toList() + describe(outdated));
         }
+    }
+
+    /**
+     * Check that no paused child runs, and that the map holds the last acknowledged pause
+     * or resume.
+     * @return the paused children
+     */
+    private Set<ChildKey> comparePauses(SimMap map, ReplicaInventory running) {
+        Set<ChildKey> paused = new TreeSet<>();
+        Set<ChildKey> wrong = new TreeSet<>();
+        for (ChildRecord row : map.rows()) {
+            if (row.isPaused()) {
+                paused.add(row.key());
+            }
+            boolean agreed = row.isRemoved() || this.simulation.alive()
+                .stream()
+                .allMatch((node) -> node.view()
+                    .find(row.key())
+                    .filter((known) -> known.isPaused() == row.isPaused())
+                    .isPresent());
+            if (row.isPaused() && running.keys().contains(row.key()) || this.simulation.client().hasLostPause(row)
+                    || !agreed) {
+                wrong.add(row.key());
+            }
+        }
+        if (!wrong.isEmpty()) {
+            throw new AssertionError("a pause or resume was lost or has no effect: " + wrong + describe(wrong));
+        }
+        return paused;
     }
 
     private String describe(Set<ChildKey> keys) {

@@ -86,6 +86,13 @@ final class RandomFaults {
         this.simulation.client().stop(node, keys);
     }
 
+    void pauseOrResume(SimNode node) {
+        List<ChildKey> keys = some().stream().limit(6).toList();
+        boolean paused = this.random.nextBoolean();
+        this.simulation.note((paused ? "pause children at " : "resume children at ") + node.name() + " " + keys);
+        this.simulation.client().setPaused(node, keys, paused);
+    }
+
     void change(SimNode node) {
         List<ChildKey> keys = some();
         this.simulation.note("change at " + node.name() + " " + keys);

@@ -31,6 +31,8 @@ final class RandomRun {
 
     private boolean changes;
 
+    private boolean pauses;
+
     RandomRun(Simulation simulation) {
         this.simulation = simulation;
         this.random = simulation.scheduler().random();
@@ -71,6 +73,11 @@ final class RandomRun {
         this.changes = true;
     }
 
+    /** Add pauses and resumes of children. */
+    void withPauses() {
+        this.pauses = true;
+    }
+
     void play() {
         int members = 1 + this.random.nextInt(5);
         for (int i = 0; i < members; i++) {
@@ -91,6 +98,9 @@ final class RandomRun {
             }
             if (this.changes) {
                 this.faults.change(this.faults.any(this.simulation.alive()));
+            }
+            if (this.pauses) {
+                this.faults.pauseOrResume(this.faults.any(this.simulation.alive()));
             }
         }
         if (this.operates) {

@@ -41,10 +41,12 @@ final class ReplicaInventory {
     /** Collect the claims in the given records. */
     static ReplicaInventory claims(List<ChildRecord> rows) {
         ReplicaInventory inventory = new ReplicaInventory();
-        rows.stream().filter((row) -> !row.isSettled()).forEach((row) -> {
-            Map<MemberId, Claim> claims = inventory.of(row.key());
-            row.claims().forEach((claim) -> claims.put(claim.member(), claim));
-        });
+        rows.stream()
+            .filter((row) -> !row.isSettled() && !(row.isPaused() && row.claims().isEmpty()))
+            .forEach((row) -> {
+                Map<MemberId, Claim> claims = inventory.of(row.key());
+                row.claims().forEach((claim) -> claims.put(claim.member(), claim));
+            });
         return inventory;
     }
 

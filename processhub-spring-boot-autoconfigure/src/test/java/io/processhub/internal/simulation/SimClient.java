@@ -59,6 +59,14 @@ final class SimClient {
     /** The receivers of the results of pending activations. */
     private final Map<Long, Consumer<StartResult>> activating = new HashMap<>();
 
+    /** The pending requests to pause or resume children. */
+    private final Map<Long, CoordinatorInput.SetPaused> pausing = new HashMap<>();
+
+    /** The last acknowledged pause or resume of each child. */
+    private final Map<ChildKey, Pause> pauses = new HashMap<>();
+
+    private @Nullable UpdateResult lastPause;
+
     private int lastChange;
 
     private boolean split;
@@ -126,7 +134,7 @@ final class SimClient {
     void stop(SimNode node, List<ChildKey> keys) {
         this.expectedRunning.removeAll(keys);
         // If the stop is lost in a partition, earlier updates may be lost too.
-        keys.forEach(this.changes::remove);
+        keys.forEach(this::forgetChange);
         this.disputed.addAll(this.split ? keys : List.of());
         this.starting.values().forEach((overlapped) -> overlapped.addAll(keys));
         this.stopping.put(++this.requests, new HashSet<>(keys));
@@ -159,16 +167,51 @@ final class SimClient {
         }
     }
 
+    private record Pause(long startId, boolean paused) {
+    }
+
+    /** Pause or resume those of the children that have no such request pending. */
+    void setPaused(SimNode node, List<ChildKey> keys, boolean paused) {
+        Set<ChildKey> free = new TreeSet<>(keys);
+        this.pausing.values().forEach((pending) -> pending.keys().forEach(free::remove));
+        free.forEach(this.pauses::remove);
+        this.lastPause = null;
+        var request = new CoordinatorInput.SetPaused(++this.requests, List.copyOf(free), paused,
+                Duration.ofSeconds(10));
+        this.pausing.put(request.request(), request);
+        node.signal(request);
+    }
+
+    /** Return the result of the last pause or resume, or null while it is pending. */
+    @Nullable UpdateResult lastPause() {
+        return this.lastPause;
+    }
+
+    /** Return whether a record contradicts the last acknowledged pause or resume. */
+    boolean hasLostPause(ChildRecord row) {
+        Pause last = this.pauses.get(row.key());
+        return last != null && !row.isRemoved() && row.startId() == last.startId() && row.isPaused() != last.paused();
+    }
+
     void changed(long request, UpdateResult result, RegistryView view) {
         this.completedCalls++;
         this.changing.remove(request);
+        CoordinatorInput.SetPaused pause = this.pausing.remove(request);
+        this.lastPause = (pause != null) ? result : this.lastPause;
         result.updated().forEach((key) -> {
             ChildRecord row = view.get(key);
             // With skewed clocks, the order of updates is defined only within one side.
             boolean doubtful = this.split && this.quorate || this.disputed.contains(key)
                     || this.stopping.values().stream().anyMatch((keys) -> keys.contains(key));
-            if (row != null && !row.isRemoved() && !doubtful) {
+            if (row == null || row.isRemoved() || doubtful) {
+                return;
+            }
+            if (pause == null) {
                 this.changes.put(key, new Change(row.startId(), number(row)));
+            }
+            else if (row.pauseRevision() > 0) {
+                // A resume has no effect on a side that has never seen a pause.
+                this.pauses.put(key, new Pause(row.startId(), pause.paused()));
             }
         });
     }
@@ -184,6 +227,7 @@ final class SimClient {
      */
     void forgetChange(ChildKey key) {
         this.changes.remove(key);
+        this.pauses.remove(key);
     }
 
     /** Return whether a record lacks the last acknowledged update. */
