@@ -62,8 +62,9 @@ class PauseClusterTest {
 
     @Test
     void pausedChildKeepsItsMemoryAndStaysPausedWhileEveryMemberIsReplaced() {
+        // Begin with one member, because a move before the pause would lose the counts.
         try (ClusterTestKit cluster = kit("processhub.children[0].id=listed", "processhub.children[0].type=counter")
-            .start(2)) {
+            .start(1)) {
             Application.WANTED.set(List.of(counter("sourced")));
             cluster.hub().start(counter("plain").tag("batch")).join().orThrow();
             cluster.hub().refreshAsync().join();
@@ -95,6 +96,7 @@ class PauseClusterTest {
             Application.WANTED.set(List.of(ChildSpec.of("sourced", "job", "returns")));
             cluster.hub().refreshAsync().join();
             Application.WANTED.set(List.of(counter("sourced")));
+            cluster.join();
             List<TestMember> old = cluster.members();
             cluster.join();
             cluster.kill(old.getFirst());
