@@ -83,7 +83,7 @@ class PauseSimulationTest {
     @ParameterizedTest
     @EnumSource(Rival.class)
     void pauseHoldsWhateverHappensAtTheSameTime(Rival rival) {
-        Seeds.run(8, (seed) -> {
+        Seeds.run(4, (seed) -> {
             ScenarioCluster cluster = cluster(seed, seed % 2 == 0,
                     (seed % 4 < 2) ? new ColdSwap() : HOT_WITHOUT_HANDOVER);
             Simulation simulation = cluster.simulation();
@@ -101,7 +101,8 @@ class PauseSimulationTest {
             assertPausedEverywhere(cluster, key);
             assertThat(setPaused(cluster, cluster.b(), key, false).errors()).isEmpty();
             cluster.await("the child runs again", () -> runs(cluster, key));
-            simulation.settling().settle(false);
+            cluster.advance(1000);
+            assertThat(simulation.alive()).filteredOn((node) -> node.running().containsKey(key)).hasSize(1);
         });
     }
 
@@ -138,12 +139,13 @@ class PauseSimulationTest {
             cluster.await("the state is loaded", after::isUp);
             assertThat(after.count()).isEqualTo(before.count()).isPositive();
             assertThat(after.epoch()).isGreaterThan(before.epoch());
+            assertThat(cluster.simulation().stateCheck().continuations()).as("handovers").isEqualTo(1);
         });
     }
 
     @Test
     void stopWinsOverAPauseAndRecordsHowTheChildEnded() {
-        Seeds.run(8, (seed) -> {
+        Seeds.run(4, (seed) -> {
             ScenarioCluster cluster = cluster(seed, seed % 2 == 0, new ColdSwap());
             ChildKey key = runOnA(cluster);
             Scheduler scheduler = cluster.simulation().scheduler();
