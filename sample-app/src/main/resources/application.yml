@@ -63,7 +63,7 @@ management:
         include: health,info,metrics,processhub   # curl localhost:8080/actuator/processhub
   endpoint:
     processhub:
-      access: unrestricted          # lets the dashboard drain a member; the default is read-only, but this server is loopback-only
+      access: unrestricted          # enables the dashboard's actions; the default is read-only, but this server is loopback-only
 
 # Log the sample and the hub at INFO level, and only warnings from other libraries.
 logging:

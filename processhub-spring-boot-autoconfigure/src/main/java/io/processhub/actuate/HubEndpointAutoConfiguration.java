@@ -1,16 +1,26 @@
 package io.processhub.actuate;
 
 import io.processhub.internal.actuate.AuditTrail;
+import io.processhub.internal.actuate.Dashboard;
+import io.processhub.internal.actuate.DashboardHints;
+import io.processhub.internal.actuate.DashboardLocationLogger;
 import io.processhub.internal.actuate.InvalidJsonExceptionResolver;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.actuate.ReactiveDashboardHeaders;
+import io.processhub.internal.actuate.ServletDashboardHeaders;
 import io.processhub.internal.actuate.UnknownParameterAdvisor;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.MonotonicClock;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.EndpointAccessResolver;
+import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.Sanitizer;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.actuate.endpoint.web.PathMappedEndpoints;
@@ -23,16 +33,22 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Auto-configuration for the {@code processhub} Actuator endpoint. Applies when Actuator
- * is on the class path and the endpoint is exposed.
+ * Auto-configuration for the {@code processhub} Actuator endpoint and its dashboard.
+ * Applies when Actuator is on the class path and the endpoint is exposed.
  */
 @AutoConfiguration(afterName = "io.processhub.autoconfigure.ProcessHubAutoConfiguration")
 @ConditionalOnClass({ WebEndpoint.class, ConditionalOnAvailableEndpoint.class })
 @ConditionalOnBean(HubParts.class)
 @EnableConfigurationProperties(ProcessHubEndpointProperties.class)
+@ImportRuntimeHints(DashboardHints.class)
 public final class HubEndpointAutoConfiguration {
+
+    private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 
     /**
      * Record recent moves only if the endpoint is available. The journal's listeners make
@@ -46,8 +62,8 @@ public final class HubEndpointAutoConfiguration {
 
     @Bean
     @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
-    UnknownParameterAdvisor processHubKnownParameters() {
-        return new UnknownParameterAdvisor();
+    UnknownParameterAdvisor processHubKnownParameters(ObjectProvider<Dashboard> dashboard) {
+        return new UnknownParameterAdvisor(SingletonSupplier.of(dashboard::getObject)::obtain);
     }
 
     /** Configures the beans that need Spring MVC, which is an optional dependency. */
@@ -64,12 +80,62 @@ public final class HubEndpointAutoConfiguration {
 
     }
 
+    /** Configures the dashboard's headers on the servlet stack. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+    @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
+    static class ServletDashboardConfiguration {
+
+        @Bean
+        ServletDashboardHeaders processHubDashboardHeaders() {
+            return new ServletDashboardHeaders();
+        }
+
+    }
+
+    /** Configures the dashboard's headers on WebFlux. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
+    static class ReactiveDashboardConfiguration {
+
+        @Bean
+        ReactiveDashboardHeaders processHubDashboardFilter(Dashboard dashboard,
+                ObjectProvider<PathMappedEndpoints> endpoints) {
+            return new ReactiveDashboardHeaders(dashboard, () -> endpointPath(endpoints));
+        }
+
+    }
+
+    @Bean
+    @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
+    Dashboard processHubDashboard(ObjectProvider<HubParts> hubs, ObjectProvider<EndpointAccessResolver> access,
+            ObjectProvider<Dashboard.Headers> headers, Environment environment) {
+        Access permitted = access.getIfAvailable(() -> new PropertiesEndpointAccessResolver(environment))
+            .accessFor(ENDPOINT, Access.READ_ONLY);
+        return new Dashboard(hubs.orderedStream().map((hub) -> hub.configSummary().hubId()).toList(),
+                permitted == Access.UNRESTRICTED, headers.getIfAvailable(() -> Dashboard.Headers.NONE));
+    }
+
+    @Bean
+    @ConditionalOnAvailableEndpoint(endpoint = ProcessHubEndpoint.class)
+    DashboardLocationLogger processHubDashboardLocationLogger(Dashboard dashboard,
+            ObjectProvider<PathMappedEndpoints> endpoints) {
+        return new DashboardLocationLogger(dashboard, () -> endpointPath(endpoints));
+    }
+
+    private static @Nullable String endpointPath(ObjectProvider<PathMappedEndpoints> endpoints) {
+        PathMappedEndpoints mapped = endpoints.getIfAvailable();
+        return (mapped != null) ? mapped.getPath(ENDPOINT) : null;
+    }
+
     @Bean
     @ConditionalOnAvailableEndpoint
     ProcessHubEndpoint processHubEndpoint(ObjectProvider<HubParts> hubs, ProcessHubEndpointProperties properties,
-            ObjectProvider<SanitizingFunction> sanitizing, ApplicationEventPublisher publisher, MoveJournal moves) {
+            ObjectProvider<SanitizingFunction> sanitizing, ApplicationEventPublisher publisher, MoveJournal moves,
+            Dashboard dashboard) {
         return new ProcessHubEndpoint(hubs.orderedStream().map(OperatedHub::of).toList(), properties,
-                new Sanitizer(sanitizing.orderedStream().toList()), new AuditTrail(publisher), moves);
+                new Sanitizer(sanitizing.orderedStream().toList()), new AuditTrail(publisher), moves, dashboard);
     }
 
 }

@@ -8,10 +8,12 @@ import io.processhub.ChildKey;
 import io.processhub.internal.actuate.AuditTrail;
 import io.processhub.internal.actuate.ChildDetails;
 import io.processhub.internal.actuate.ChildPage;
+import io.processhub.internal.actuate.Dashboard;
 import io.processhub.internal.actuate.EndedChild;
 import io.processhub.internal.actuate.EndpointResponses;
 import io.processhub.internal.actuate.HubActions;
 import io.processhub.internal.actuate.HubOverview;
+import io.processhub.internal.actuate.HubSummary;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.MovePage;
 import io.processhub.internal.actuate.OperatedHub;
@@ -20,6 +22,7 @@ import io.processhub.internal.actuate.ProcessHubEndpointProperties;
 import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.RejectedRequestException;
 import io.processhub.internal.actuate.SanitizedValues;
+import io.processhub.internal.actuate.StateView;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +52,7 @@ public final class ProcessHubEndpoint {
     private static final int ACCEPTED = 202;
 
     private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
-            "schedules");
+            "schedules", "state", "summary");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
@@ -67,13 +70,16 @@ public final class ProcessHubEndpoint {
 
     private final MoveJournal moves;
 
+    private final Dashboard dashboard;
+
     ProcessHubEndpoint(List<OperatedHub> hubs, ProcessHubEndpointProperties properties, Sanitizer sanitizer,
-            AuditTrail audit, MoveJournal moves) {
+            AuditTrail audit, MoveJournal moves, Dashboard dashboard) {
         this.hubs = List.copyOf(hubs);
         this.properties = properties;
         this.sanitizer = sanitizer;
         this.audit = audit;
         this.moves = moves;
+        this.dashboard = dashboard;
     }
 
     /**
@@ -86,12 +92,15 @@ public final class ProcessHubEndpoint {
     }
 
     /**
-     * Return an overview of one hub.
-     * @param hub the ID of the hub
+     * Return an overview of one hub, or the dashboard's page.
+     * @param hub the ID of the hub, or {@code dashboard}
      * @return the overview, or a problem with status 404 if the hub is unknown
      */
     @ReadOperation
     public WebEndpointResponse<Object> hub(@Selector String hub) {
+        if (this.dashboard.isPage(hub)) {
+            return this.dashboard.page();
+        }
         return EndpointResponses.of(OK, () -> HubOverview.of(find(hub)));
     }
 
@@ -101,7 +110,8 @@ public final class ProcessHubEndpoint {
      * values are shown
      * @param hub the ID of the hub
      * @param part one of "members", {@code children}, {@code child}, {@code ended},
-     * {@code moves}, {@code ring}, {@code plan} and {@code schedules}
+     * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state} and
+     * {@code summary}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
@@ -110,7 +120,8 @@ public final class ProcessHubEndpoint {
      * plan})
      * @param after the child ID after which the page starts ({@code children}, {@code
      * plan})
-     * @param id the ID of a child ({@code child}, {@code ended}, {@code moves})
+     * @param id the ID of a child ({@code child}, {@code ended}, {@code moves},
+     * {@code state})
      * @param join the address of a member that would join ({@code plan})
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})
@@ -123,6 +134,9 @@ public final class ProcessHubEndpoint {
             @Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
             @Nullable String weight, @Nullable String type, @Nullable String search) {
+        if (Dashboard.owns(hub)) {
+            return this.dashboard.read(context, part);
+        }
         Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search);
         return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
     }
@@ -137,6 +151,9 @@ public final class ProcessHubEndpoint {
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
             case "schedules" -> Map.of("schedules", ScheduleStatus.of(hub.operations()));
+            case "state" ->
+                StateView.of(hub, query.key(), new SanitizedValues(this.sanitizer, this.properties.shows(context)));
+            case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()));
             default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                     "part: " + part + " (expected: one of " + PARTS + ")" + Suggestion.didYouMean(part, PARTS));
         };
@@ -181,6 +198,9 @@ public final class ProcessHubEndpoint {
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
             @Nullable String tag) {
+        if (Dashboard.owns(hub)) {
+            return this.dashboard.write(operation);
+        }
         int status = DONE.contains(operation) ? OK : ACCEPTED;
         WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);

@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Endpoints for the demo monitors to check, so that the dashboard has data at once. */
+/** Endpoints for the demo monitors to check, so that the page has data at once. */
 @RestController
 @RequestMapping("/demo")
 @ConditionalOnBooleanProperty(name = "sample.demo", matchIfMissing = true)

@@ -31,10 +31,11 @@ final class StartupBanner {
         log.info("""
 
                 Uptime monitor is listening on {}
-                  Monitors: {}/monitors
-                  Cluster:  {}/cluster
-                  Members:  {} (this member: {}, PID {})
-                To add a member to the cluster, run the same command in another terminal.""", base, base, base,
+                  Dashboard: {}/actuator/processhub/dashboard
+                  Monitors:  {}/monitors
+                  Cluster:   {}/cluster
+                  Members:   {} (this member: {}, PID {})
+                To add a member to the cluster, run the same command in another terminal.""", base, base, base, base,
                 this.hub.members().size(), this.hub.localMember().id(), ProcessHandle.current().pid());
     }
 

@@ -4,8 +4,8 @@
  * <p>
  * Start with {@link UptimeMonitor}, the child type, and {@link SampleApplication}, which
  * starts a member. The {@code sample.api} package contains the REST API, {@code
- * sample.input} parses request bodies, and {@code sample.cluster} serves the dashboard.
- * This package does not depend on any of them.
+ * sample.input} parses request bodies, and {@code sample.cluster} lists the members. This
+ * package does not depend on any of them.
  */
 @NullMarked
 package io.processhub.sample;

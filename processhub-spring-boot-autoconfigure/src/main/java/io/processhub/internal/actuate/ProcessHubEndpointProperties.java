@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for the {@code processhub} endpoint.
  *
- * @param showValues When to show the values of children's arguments and metadata.
+ * @param showValues When to show the values of children's arguments, metadata and stored
+ * state.
  * @param roles Roles used to determine whether a user is authorized to be shown values.
  * When empty, all authenticated users are authorized.
  */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.internal.runtime.Suggestion;
@@ -23,8 +24,8 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
 
     /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
-            Map.entry("ring", Set.of()), Map.entry("schedules", Set.of()), Map.entry("trigger", Set.of("id")),
-            Map.entry("child", Set.of("id")),
+            Map.entry("ring", Set.of()), Map.entry("summary", Set.of()), Map.entry("state", Set.of("id")),
+            Map.entry("schedules", Set.of()), Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
             Map.entry("children", Set.of("tag", "type", "search", "member", "state", "limit", "after")),
             Map.entry("ended", Set.of("id")), Map.entry("pause", Set.of("id", "tag", "type")),
             Map.entry("resume", Set.of("id", "tag", "type")), Map.entry("moves", Set.of("id", "member", "limit")),
@@ -38,6 +39,12 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 
+    private final Supplier<Dashboard> dashboard;
+
+    public UnknownParameterAdvisor(Supplier<Dashboard> dashboard) {
+        this.dashboard = dashboard;
+    }
+
     @Override
     public OperationInvoker apply(EndpointId endpoint, OperationType type, OperationParameters parameters,
             OperationInvoker invoker) {
@@ -50,6 +57,10 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
             .toList();
         return (context) -> {
             Map<String, Object> given = context.getArguments();
+            // Spring Security adds a parameter to the page's URL after a login.
+            if (this.dashboard.get().isPage(String.valueOf(given.get("hub")))) {
+                return invoker.invoke(context);
+            }
             Object path = given.getOrDefault("part", given.getOrDefault("operation", ""));
             Set<String> known = BY_PATH.getOrDefault(path.toString(), Set.of());
             Set<String> unknown = new TreeSet<>(given.keySet());

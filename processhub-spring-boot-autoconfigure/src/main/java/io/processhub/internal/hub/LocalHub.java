@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Hub;
 import io.processhub.Member;
@@ -31,18 +32,21 @@ import io.processhub.internal.child.ChildThread;
 import io.processhub.internal.child.ExecutionMonitor;
 import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.MachineFingerprint;
 import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
+import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,8 @@ public final class LocalHub implements Hub {
     private final LongFunction<HubRun> runs;
 
     private final ChildTypes types;
+
+    private final StateStore states;
 
     private final Calls calls;
 
@@ -87,6 +93,7 @@ public final class LocalHub implements Hub {
         this.calls = new CallProxies(this, types);
         this.cluster = cluster;
         this.types = types;
+        this.states = states.store();
         this.runs = (number) -> new HubRun(number, settings,
                 boot(settings, cluster, weight, labels, withSchedules(application, types)), cluster, map, states, types,
                 guard, arbiter, listener, observer, execution);
@@ -355,6 +362,19 @@ public final class LocalHub implements Hub {
     /** Return this member's checkpoint counts since the hub started. */
     public CheckpointCounts checkpoints() {
         return this.run.threads().checkpoints();
+    }
+
+    /**
+     * Read the bytes that are stored for a child, without affecting the child. The result
+     * is {@code null} if there are none, or if they belong to an earlier child with the
+     * same ID.
+     */
+    public CompletableFuture<byte @Nullable []> storedState(ChildRecord row) {
+        long startId = EntityKeys.isEntity(row.key()) ? EntityKeys.START_ID : row.startId();
+        return CompletableFuture.<byte @Nullable []>supplyAsync(() -> {
+            StoredState stored = this.states.forType(row.spec().type()).peek(row.key());
+            return (stored != null && stored.startId() == startId) ? stored.bytes() : null;
+        }, Threads.virtual("processhub-state-reader")::start);
     }
 
     /** Return the number of entities that are active on this member. */

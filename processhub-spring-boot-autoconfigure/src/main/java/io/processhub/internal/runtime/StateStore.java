@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
 import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the state of children, with one entry per child. The store is shared by all
@@ -40,14 +41,21 @@ public interface StateStore {
         return save(claim, version, bytes);
     }
 
+    /**
+     * Read a state for display, without opening it for a claim. This method blocks.
+     * @return the state, or {@code null} if there is none
+     */
+    default @Nullable StoredState peek(ChildKey key) {
+        return null;
+    }
+
     /** Return the store for the children of a type. */
     default StateStore forType(String type) {
         return this;
     }
 
     /**
-     * Return some of the entities whose alarm is due. Unlike the other methods, it
-     * blocks.
+     * Return some of the entities whose alarm is due. This method blocks.
      */
     default List<ChildKey> findDueEntities(Instant now, int limit) {
         return List.of();

@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -115,6 +117,24 @@ public final class DurableStateStore implements StateStore {
                     : CompletableFuture.completedFuture(stamp));
     }
 
+    @Override
+    public @Nullable StoredState peek(ChildKey key) {
+        if (!EntityKeys.isEntity(key)) {
+            return this.memory.peek(key);
+        }
+        AtomicReference<@Nullable StoredState> found = new AtomicReference<>();
+        entities().update(Set.of(key), (_, entry) -> {
+            found.set(stateOf(entry));
+            return entry;
+        });
+        return found.get();
+    }
+
+    private static @Nullable StoredState stateOf(EntityStore.@Nullable Entry entry) {
+        return (entry == null) ? null
+                : new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(), entry.content());
+    }
+
     private static StateCommand command(StateClaim claim, long version, byte[] bytes) {
         return new StateCommand.Save(claim.key(), new StoredState(claim.startId(), claim.epoch(), version, bytes));
     }
@@ -152,8 +172,7 @@ public final class DurableStateStore implements StateStore {
         batch.forEach((command) -> commands.put(command.key(), command));
         Map<ChildKey, StoredState> results = new HashMap<>();
         entities().update(commands.keySet(), (key, entry) -> {
-            StoredState before = (entry == null) ? null
-                    : new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(), entry.content());
+            StoredState before = stateOf(entry);
             StoredState after = applyToEntity(Objects.requireNonNull(commands.get(key)), before, this.writer);
             synchronized (results) {
                 results.compute(key, (_, _) -> after);

@@ -1,8 +1,4 @@
-/**
- * Shows the cluster as seen by this member: {@link ClusterController} as JSON, and
- * {@link MapController} as a live dashboard. The dashboard's HTML, CSS and JavaScript are
- * in the {@code static/map} resource directory.
- */
+/** Describes the cluster, as seen by this member, for clients of the REST API. */
 @NullMarked
 package io.processhub.sample.cluster;
 

@@ -96,6 +96,11 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     @Override
+    public @Nullable StoredState peek(ChildKey key) {
+        return this.map.get(key);
+    }
+
+    @Override
     public List<ChildKey> findDueEntities(Instant now, int limit) {
         // A random sample, so that failing alarms cannot starve the others.
         List<ChildKey> due = new ArrayList<>(this.map.findDueEntities(now));

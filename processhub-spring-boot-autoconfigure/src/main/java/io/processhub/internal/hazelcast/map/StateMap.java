@@ -14,6 +14,7 @@ import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateQueue;
 import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the batches of a {@link StateQueue} on the state map, and waits for the
@@ -49,6 +50,12 @@ final class StateMap {
             // only when the returned stage completes.
             return CompletableFuture.failedFuture(ex);
         }
+    }
+
+    /** Read one entry. Blocks. */
+    @Nullable StoredState get(ChildKey child) {
+        StateEntry entry = this.hazelcast.<StateKey, StateEntry>getMap(this.name).get(new StateKey(child));
+        return (entry != null) ? entry.state() : null;
     }
 
     /** Scan the map for entities whose alarm is due. Blocks. */

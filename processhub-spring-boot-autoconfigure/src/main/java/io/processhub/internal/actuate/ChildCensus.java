@@ -1,0 +1,161 @@
+package io.processhub.internal.actuate;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Hub;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Role;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the children of a hub by state and by member. A child with several replicas is
+ * counted once, in the state of its active replica.
+ */
+public final class ChildCensus {
+
+    /** The state of a replica whose member is not visible, whatever it last reported. */
+    static final String UNREACHABLE = "UNREACHABLE";
+
+    private static final Set<String> NEED_ATTENTION = Set.of("FAILED", "STUCK", "RESTARTING", Query.PENDING);
+
+    private static final int MAX_DOTS = 300;
+
+    private static final int MAX_EXAMPLES = 3;
+
+    private static final int MAX_TYPES = 100;
+
+    private final Set<MemberId> visible;
+
+    private final Set<MemberId> unreachable = new TreeSet<>();
+
+    private final Map<MemberId, Integer> active = new HashMap<>();
+
+    private final Map<MemberId, Integer> standby = new HashMap<>();
+
+    private final Map<String, Integer> states = new TreeMap<>();
+
+    private final Map<String, NavigableSet<Example>> examples = new TreeMap<>();
+
+    private final NavigableSet<String> types = new TreeSet<>();
+
+    private final List<Dot> dots = new ArrayList<>();
+
+    private int total;
+
+    /** A child that needs attention. */
+    public record Example(String id, @Nullable String error) {
+    }
+
+    /** A replica, or a child that no member holds. */
+    public record Dot(String id, @Nullable String member, boolean standby, String state) {
+    }
+
+    private ChildCensus(List<Member> members) {
+        this.visible = members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+
+    static ChildCensus of(Hub.Registry registry, List<Member> members) {
+        ChildCensus census = new ChildCensus(members);
+        registry.forEach(census::add);
+        return census;
+    }
+
+    private void add(ChildRecord row) {
+        List<Claim> claims = row.isRemoved()
+                ? row.claims().stream().filter((claim) -> claim.state() == Claim.State.STUCK).toList() : row.claims();
+        if (row.isRemoved() && claims.isEmpty()) {
+            return;
+        }
+        String id = row.key().value();
+        Claim main = claims.isEmpty() ? null : row.active().filter(claims::contains).orElse(claims.getFirst());
+        for (Claim claim : claims) {
+            ((claim.role() == Role.ACTIVE) ? this.active : this.standby).merge(claim.member(), 1, Integer::sum);
+            if (!this.visible.contains(claim.member())) {
+                this.unreachable.add(claim.member());
+            }
+            addDot(new Dot(id, claim.member().value(), claim.role() != Role.ACTIVE, state(row, claim)));
+        }
+        String state = state(row, main);
+        if (main == null) {
+            addDot(new Dot(id, null, false, state));
+        }
+        this.total++;
+        this.states.merge(state, 1, Integer::sum);
+        addLimited(this.types, row.spec().type(), MAX_TYPES);
+        if (NEED_ATTENTION.contains(state)) {
+            addLimited(this.examples.computeIfAbsent(state, (_) -> new TreeSet<>(Comparator.comparing(Example::id))),
+                    new Example(id, (main != null) ? main.error() : null), MAX_EXAMPLES);
+        }
+    }
+
+    private String state(ChildRecord row, @Nullable Claim claim) {
+        if (row.isPaused() && (claim == null || claim.state() != Claim.State.STUCK)) {
+            return Query.PAUSED;
+        }
+        if (claim == null) {
+            return Query.PENDING;
+        }
+        return this.visible.contains(claim.member()) ? claim.state().name() : UNREACHABLE;
+    }
+
+    private void addDot(Dot dot) {
+        if (this.dots.size() <= MAX_DOTS) {
+            this.dots.add(dot);
+        }
+    }
+
+    private static <T> void addLimited(NavigableSet<T> first, T value, int limit) {
+        if (first.add(value) && first.size() > limit) {
+            first.pollLast();
+        }
+    }
+
+    int total() {
+        return this.total;
+    }
+
+    int active(MemberId member) {
+        return this.active.getOrDefault(member, 0);
+    }
+
+    int standby(MemberId member) {
+        return this.standby.getOrDefault(member, 0);
+    }
+
+    Set<MemberId> unreachable() {
+        return this.unreachable;
+    }
+
+    Map<String, Integer> states() {
+        return this.states;
+    }
+
+    Map<String, List<Example>> examples() {
+        Map<String, List<Example>> lists = new TreeMap<>();
+        this.examples.forEach((state, first) -> lists.put(state, List.copyOf(first)));
+        return lists;
+    }
+
+    Collection<String> types() {
+        return this.types;
+    }
+
+    List<Dot> dots() {
+        return (this.dots.size() > MAX_DOTS) ? List.of()
+                : this.dots.stream().sorted(Comparator.comparing(Dot::id)).toList();
+    }
+
+}

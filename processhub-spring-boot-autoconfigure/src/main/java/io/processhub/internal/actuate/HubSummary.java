@@ -1,0 +1,94 @@
+package io.processhub.internal.actuate;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Quorum;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.hub.Vitals;
+
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
+/**
+ * Everything that the dashboard's overview shows. Its size does not depend on the number
+ * of children, and creating it takes one pass over this member's view of the registry.
+ *
+ * @param states the number of children in each state that has any
+ * @param examples the first few children in each state that needs attention
+ * @param members the visible members, oldest first, followed by unreachable members that
+ * still hold children
+ * @param types the first types of the children, in alphabetical order
+ * @param dots one entry for each replica, or none if there are too many to draw
+ * @param warnings the problems that this member reports about itself
+ */
+public record HubSummary(String id, boolean alive, String localMember, Quorum quorum, Map<String, String> strategies,
+        String expectedFailover, boolean movesPaused, int children, Map<String, Integer> states,
+        Map<String, List<ChildCensus.Example>> examples, List<MemberRow> members, Collection<String> types,
+        List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings) implements OperationResponseBody {
+
+    private static final int MAX_BLOCKED = 3;
+
+    /**
+     * One member.
+     *
+     * @param status the member's status, or {@code UNREACHABLE}
+     * @param version the version of its application, which may be empty
+     */
+    public record MemberRow(String id, String name, String status, double weight, String version,
+            Map<String, String> labels, int active, int standby) {
+    }
+
+    /** A problem that is not the state of a child. */
+    public record Warning(String title, String detail) {
+    }
+
+    public static HubSummary of(OperatedHub operated, RecentMoves moves) {
+        LocalHub hub = operated.localHub();
+        List<Member> members = hub.members();
+        ChildCensus census = ChildCensus.of(hub.registry(), members);
+        List<MemberRow> rows = new ArrayList<>();
+        for (Member member : members) {
+            rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),
+                    member.status().name(), member.weight(), member.application().version(), member.labels(),
+                    census.active(member.id()), census.standby(member.id())));
+        }
+        for (MemberId lost : census.unreachable()) {
+            rows.add(new MemberRow(lost.value(), lost.address(), ChildCensus.UNREACHABLE, 1, "", Map.of(),
+                    census.active(lost), census.standby(lost)));
+        }
+        return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
+                operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
+                census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
+                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub));
+    }
+
+    private static List<Warning> warnings(LocalHub hub) {
+        List<Warning> warnings = new ArrayList<>();
+        Vitals vitals = hub.vitals();
+        if (vitals.arbiterFailure() != null) {
+            warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
+        }
+        hub.sourceProblems()
+            .forEach((source, problem) -> warnings
+                .add(new Warning("Child source " + source + " has a problem", problem)));
+        vitals.stalled()
+            .forEach((step, count) -> warnings.add(new Warning("Children have not started for 30 s",
+                    count + " are waiting at the step '" + step + "'. This member's log has the details.")));
+        hub.monitor()
+            .blocked((_) -> true, MAX_BLOCKED)
+            .forEach((code) -> warnings.add(new Warning("Child " + code.child() + " is blocked",
+                    code.operation() + " has not returned for " + code.seconds() + " s.")));
+        List<String> peers = hub.unreachedPeers();
+        if (!peers.isEmpty()) {
+            warnings.add(new Warning("Some discovered instances have not joined", String.join(", ", peers)));
+        }
+        hub.differingSettings()
+            .forEach((setting) -> warnings.add(new Warning("Members have different settings", setting)));
+        return warnings;
+    }
+
+}

@@ -1,0 +1,80 @@
+package io.processhub.internal.actuate;
+
+import java.time.Instant;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.StateEnvelope;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
+/**
+ * The stored state of a child. Unlike arguments, a state is withheld completely if values
+ * may not be shown, because the keys of its maps are often data.
+ *
+ * @param bytes the size of the serialized state
+ * @param json the sanitized state as indented JSON text, if its status is {@code SHOWN}
+ * @param alarm the time of the child's alarm, if it has one
+ */
+public record StateView(String id, Status status, int bytes, @Nullable String json,
+        @Nullable Instant alarm) implements OperationResponseBody {
+
+    private static final int MAX_BYTES = 256 * 1024;
+
+    private static final long TIMEOUT_SECONDS = 3;
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+        .build();
+
+    /** Whether the state is shown, or why it is not. */
+    public enum Status {
+
+        SHOWN, NONE, HIDDEN, TOO_LARGE, NOT_JSON
+
+    }
+
+    public static StateView of(OperatedHub hub, ChildKey key, SanitizedValues values) {
+        String id = key.value();
+        ChildRecord row = ChildPage.find(hub, key).orElseThrow(() -> EndedChild.notFound(hub, key));
+        try {
+            return of(id,
+                    StateEnvelope
+                        .decode(hub.localHub().storedState(row).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join()),
+                    values);
+        }
+        catch (CompletionException ex) {
+            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE,
+                    "child '" + id + "': its stored state could not be read: "
+                            + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex));
+        }
+    }
+
+    static StateView of(String id, StateEnvelope stored, SanitizedValues values) {
+        byte[] state = stored.state();
+        if (state == null) {
+            return new StateView(id, Status.NONE, 0, null, stored.alarm());
+        }
+        if (!values.show() || state.length > MAX_BYTES) {
+            return new StateView(id, values.show() ? Status.TOO_LARGE : Status.HIDDEN, state.length, null,
+                    stored.alarm());
+        }
+        try {
+            String json = JSON.writerWithDefaultPrettyPrinter()
+                .writeValueAsString(values.state(JSON.readValue(state, Object.class)));
+            return new StateView(id, Status.SHOWN, state.length, json, stored.alarm());
+        }
+        catch (JacksonException _) {
+            // Sanitizing functions cannot be applied to a custom serializer's bytes.
+            return new StateView(id, Status.NOT_JSON, state.length, null, stored.alarm());
+        }
+    }
+
+}

@@ -1,0 +1,120 @@
+import { act, read } from "./api.js";
+import { h, patch } from "./dom.js";
+import { button, children, findMember, mainReplica, memberName, number } from "./widgets.js";
+
+/** The operator actions, with their confirmations and results. Each function takes the view's context and returns a button. */
+
+const TOAST_DURATION = 6_000;
+const JOINING_MEMBER = "new-member:5701";
+
+const dialog = document.getElementById("dialog");
+const toast = document.getElementById("toast");
+let toastTimer;
+
+/** Show a result. An error stays until it is dismissed or replaced. */
+function notify(text, tone) {
+  clearTimeout(toastTimer);
+  patch(toast, h("div", { class: `notice ${tone}` }, h("span", {}, text), tone === "bad" && button("Dismiss", () => patch(toast))));
+  if (tone === "good") {
+    toastTimer = setTimeout(() => patch(toast), TOAST_DURATION);
+  }
+}
+
+/** Open the dialog, and return whether the user confirmed. Without a label, the dialog only informs. */
+function ask(title, text, label, ...controls) {
+  dialog.replaceChildren(h("h2", { id: "dialog-title" }, title), h("p", { id: "dialog-text" }, text), ...controls,
+    h("div", { class: "buttons" },
+      button(label ? "Cancel" : "Close", () => dialog.close(), { id: "cancel", autofocus: controls.length === 0 }),
+      label && button(label, () => dialog.close("confirmed"), { id: "confirm", class: /Stop|Drain/.test(label) ? "danger solid" : "solid" })));
+  dialog.returnValue = "";
+  dialog.showModal();
+  return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue === "confirmed"), { once: true }));
+}
+
+export const cancelDialog = () => dialog.close();
+
+export const clearResult = () => patch(toast);
+
+async function perform(context, operation, fields, done) {
+  notify("Waiting for the hub…", "info");
+  try {
+    const result = await act(context.hub, operation, fields);
+    notify(typeof done === "string" ? done : done(result), "good");
+  } catch (error) {
+    notify(error.message, "bad");
+  }
+  context.refresh();
+}
+
+/** Create the button of an action, or nothing if the user may not act. `subject` completes its accessible name. */
+const offer = (context, label, subject, onclick, attributes = {}) => context.mayAct
+  && button(label, onclick, { "aria-label": `${label} ${subject}`, ...attributes, disabled: context.stale || attributes.disabled });
+
+const confirmed = (context, label, subject, text, operation, fields, done, attributes) => offer(context, label, subject,
+  async () => await ask(`${label} ${subject}?`, text, label) && perform(context, operation, fields, done), attributes);
+
+const isEntity = (id) => id.startsWith("@entity/");
+
+/** Entities cannot be paused. The two buttons share a key, so that the focus stays when one replaces the other. */
+export const pauseOrResume = (context, id, paused) => !isEntity(id) && offer(context, paused ? "Resume" : "Pause", id,
+  () => perform(context, paused ? "resume" : "pause", { id }, `${paused ? "Resumed" : "Paused"} ${id}.`), { key: "pause" });
+
+/** Offer to pause and resume all children with a tag or a type. */
+export function pauseOrResumeAll(context, field, value) {
+  const subject = `with the ${field} ${value}`;
+  const scope = `This applies to every child ${subject}, regardless of the other filters.`;
+  const done = (verb) => (result) => `${verb} ${children(result.ids?.length ?? 0)}.`;
+  return [
+    confirmed(context, "Pause all", subject, `${scope} Paused children keep their state and reject calls.`, "pause", { [field]: value }, done("Paused")),
+    confirmed(context, "Resume all", subject, scope, "resume", { [field]: value }, done("Resumed")),
+  ];
+}
+
+export const restart = (context, id, disabled) => confirmed(context, "Restart", id,
+  "The child is stopped if it is running, and started again. Work that it has not saved is lost.",
+  "restart", { id }, `Requested a restart of ${id}.`, { disabled });
+
+export const stop = (context, id) => confirmed(context, "Stop", id,
+  isEntity(id) ? "The entity's active instance is stopped. The next call activates the entity again."
+    : "The child is removed from the hub and its stored state is deleted. This cannot be undone. To keep the state, pause the child instead.",
+  "stop", { id }, `Stopped ${id}.`, { class: "danger" });
+
+export function move(context, child, disabled) {
+  const targets = context.summary.members.filter((member) => member.status === "UP" && member.id !== mainReplica(child)?.member);
+  return offer(context, "Move", child.id, async () => {
+    const target = h("select", { id: "target" }, targets.map((member) => h("option", { value: member.id }, member.name)));
+    if (await ask(`Move ${child.id}?`, "The child stays on the new member until members join or leave, or until a rebalance.", "Move",
+      h("label", {}, "New member", target))) {
+      perform(context, "move", { id: child.id, member: target.value }, `Moved ${child.id} to ${memberName(context.summary, target.value)}.`);
+    }
+  }, { disabled: disabled || targets.length === 0 });
+}
+
+export const trigger = (context, name) => confirmed(context, "Trigger", name,
+  "The method runs one additional time. Its schedule does not change.", "trigger", { id: name }, `Triggered ${name}.`);
+
+export function cordonOrUncordon(context, { id, name, status }) {
+  const label = status === "CORDONED" ? "Uncordon" : "Cordon";
+  return offer(context, label, name, () => perform(context, label.toLowerCase(), { member: id }, `${label}ed ${name}.`),
+    { key: "cordon", title: "A cordoned member keeps its children, but receives no new ones" });
+}
+
+export const drain = (context, { id, name, active }) => confirmed(context, "Drain", name,
+  `The member hands over ${children(active)} and leaves the hub. Its application keeps running, and must be restarted to rejoin.`
+    + (id === context.summary.localMember ? " This member serves the dashboard, so this page will stop showing live data." : ""),
+  "drain", { member: id }, `${name} is handing over its children.`, { class: "danger" });
+
+export const resumeMoves = (context) => offer(context, "Resume", "moves", () => perform(context, "resume-moves", {}, "Resumed moves."));
+
+/** Show how many children would move if a member left, or if one joined when none is given. This changes nothing. */
+export const preview = (context, member) => button(member ? "Preview" : "Preview a join", async () => {
+  try {
+    const plan = await read(context.hub, "plan", { limit: 1, ...(member ? { leave: member.id } : { join: JOINING_MEMBER }) });
+    const shares = Object.entries((member ? plan.gains : plan.losses) ?? {}).filter(([, moved]) => moved > 0)
+      .map(([id, moved]) => `${number(moved)} ${member ? "to" : "from"} ${findMember(context.summary, id)?.name ?? id}`);
+    ask(member ? `If ${member.name} left` : "If another member joined",
+      `${number(plan.moving)} of ${children(plan.children)} would move${shares.length > 0 ? `: ${shares.join(", ")}` : ""}.`);
+  } catch (error) {
+    notify(error.message, "bad");
+  }
+}, { disabled: context.stale, "aria-label": member && `Preview ${member.name} leaving`, title: member && "Show what would move if this member left" });

@@ -1,0 +1,102 @@
+import { cordonOrUncordon, drain, preview, resumeMoves } from "./actions.js";
+import { h } from "./dom.js";
+import { moveList } from "./moves.js";
+import { legend, ring } from "./ring.js";
+import { href } from "./route.js";
+import { STATES, card, childLink, children, color, count, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
+
+/** The overview of a hub. It needs no data besides the summary. */
+
+const TROUBLES = [
+  ["FAILED", "bad", "parked", "Parked children are not restarted automatically."],
+  ["STUCK", "bad", "stuck", "Stuck children were asked to stop, but are still running."],
+  ["RESTARTING", "warn", "waiting to restart"],
+  ["PENDING", "warn", "pending", "No member holds these children. A child's page explains why."],
+];
+
+const issue = (tone, key, title, detail, action) =>
+  h("li", { key, class: `notice ${tone}` }, h("div", {}, h("strong", {}, title), detail), action);
+
+const line = (text) => text && h("p", {}, text);
+
+const showAll = (label, params) => h("a", { class: "button", href: href("children", params), "aria-label": `Show all ${label}` }, "Show all");
+
+/** Return what needs an operator's attention, most serious first. */
+function issues(context) {
+  const { quorum, members, states, examples, warnings, movesPaused } = context.summary;
+  return [
+    !quorum.held && issue("bad", "quorum", "No quorum", line(`This member runs no children. ${quorum.visible < quorum.required
+      ? `It sees ${quorum.visible} of the ${quorum.required} voters that a quorum requires.` : "Too few voters have confirmed its lease in time."}`)),
+    members.filter((member) => member.status === "UNREACHABLE").map((member) => issue("bad", member.id, `${member.name} is unreachable`,
+      line(`It holds ${children(member.active + member.standby)}, which other members take over once it is confirmed to be down.`),
+      showAll(`children of ${member.name}`, { member: member.id }))),
+    TROUBLES.filter(([state]) => states[state]).map(([state, tone, adjective, explanation]) =>
+      issue(tone, state, `${children(states[state])} ${states[state] === 1 ? "is" : "are"} ${adjective}`,
+        [examples[state].every(({ error }) => !error) && line(explanation),
+          examples[state].map(({ id, error }) => h("p", { key: id, class: "example" }, childLink(id), error && h("code", { title: error }, error)))],
+        showAll(`${adjective} children`, { state }))),
+    warnings.map(({ title, detail }) => issue("warn", title, title, line(detail))),
+    movesPaused && issue("warn", "moves", "Moves are paused", line("Children move only if their member leaves or is lost."), resumeMoves(context)),
+  ].flat().filter(Boolean);
+}
+
+function attention(context) {
+  const found = issues(context);
+  return h("section", { id: "attention", "aria-label": "Needs attention" },
+    h("ul", {}, found.length > 0 ? found : !context.stale && issue("good", "none", "Nothing needs attention")));
+}
+
+const tiles = ({ states }) => h("nav", { id: "states", "aria-label": "Children by state" },
+  Object.entries(STATES).map(([state, [label, tone, title]]) =>
+    h("a", { key: state, class: `tile ${states[state] ? tone : "plain"}`, "data-state": state, href: href("children", { state }), title },
+      h("span", {}, label), h("strong", {}, number(states[state] ?? 0)))));
+
+function memberTable(context) {
+  const { summary } = context;
+  const most = Math.max(1, ...summary.members.map((member) => member.active));
+  const differ = (field) => new Set(summary.members.map((member) => member[field])).size > 1;
+  const notes = (member) => [member.id === summary.localMember && "serves this page", member.version && `version ${member.version}`,
+    differ("weight") && `weight ${member.weight}`, member.standby > 0 && count(member.standby, "standby")].filter(Boolean).join(" · ");
+  return table([
+    ["Member", (member) => [memberLabel(summary, member.id),
+      h("small", { title: Object.entries(member.labels).map((label) => label.join("=")).join("\n") }, notes(member))], "lead"],
+    ["Status", (member) => statePill(member.status)],
+    ["Children", (member) => h("a", { class: `load ${color(member.id)}`, href: href("children", { member: member.id }), "aria-label": `${children(member.active)} on ${member.name}` },
+      number(member.active), h("span", { class: "meter" }, h("span", { style: `width: ${(100 * member.active) / most}%` })))],
+    ["Actions", (member) => ["UP", "CORDONED"].includes(member.status)
+      && h("div", { class: "buttons" }, preview(context, member), cordonOrUncordon(context, member), drain(context, member)), "actions"],
+  ], summary.members, (member) => member.id);
+}
+
+function quorumPill({ held, visible, required }) {
+  return required === 0 ? pill("No quorum required", "plain")
+    : pill(`${held ? "Quorum" : "No quorum"}: ${visible} visible, ${required} required`, held ? "good" : "bad");
+}
+
+const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const overview = {
+  title: () => "Overview",
+
+  load: async () => ({}),
+
+  render(context) {
+    const { summary } = context;
+    const connected = summary.members.filter((member) => member.status !== "UNREACHABLE").length;
+    return [
+      h("div", { class: "title" }, heading("Overview"),
+        h("span", { id: "totals", class: "quiet" }, `${children(summary.children)} on ${count(connected, "member")}`), quorumPill(summary.quorum)),
+      attention(context),
+      tiles(summary),
+      h("div", { class: "columns" },
+        h("div", { class: "stack" },
+          card("members", "Members", preview(context), memberTable(context)),
+          card("moves", "Recent moves", null, moveList(summary, summary.moves, "No child has moved since this member started."))),
+        h("div", { class: "stack" },
+          card("distribution", "Ring", null, ring(summary), h("ul", { class: "legend" }, legend(summary).map((entry) => h("li", {}, entry)))),
+          card("strategies", "Strategies", null,
+            facts(Object.entries(summary.strategies).map(([name, value]) => [sentence(name.replace(/-|(?=[A-Z])/g, " ").toLowerCase()), value])),
+            h("p", { class: "note" }, `${sentence(summary.expectedFailover)}.`)))),
+    ];
+  },
+};

@@ -1,0 +1,40 @@
+import { trigger } from "./actions.js";
+import { read } from "./api.js";
+import { h } from "./dom.js";
+import { href } from "./route.js";
+import { date, duration, empty, fullTime, heading, memberLabel, outcomePill, pill, relativeTime, table } from "./widgets.js";
+
+/** The scheduled methods, with their last and next runs. */
+
+function lastRun({ running, lastRun: run, unavailable }) {
+  if (unavailable) {
+    return [pill("Unavailable", "warn"), h("small", {}, unavailable)];
+  }
+  return [
+    running && h("div", {}, pill("Running", "info"), " ", relativeTime(running.startedAt)),
+    run && h("div", {}, outcomePill(run.outcome), " ", relativeTime(run.startedAt),
+      run.endedAt && h("span", { class: "quiet" }, ` · took ${duration(date(run.endedAt) - date(run.startedAt))}`)),
+    run?.error && h("code", { class: "error", title: run.error }, run.error),
+    !running && !run && h("span", { class: "quiet" }, "Never"),
+  ];
+}
+
+const rows = (context, all) => table([
+  ["Name", ({ name, schedule }) => [h("a", { class: "id", href: href("child", { id: `@schedule/${name}` }) }, name), h("small", {}, schedule)], "lead"],
+  ["Last run", lastRun, "wide"],
+  ["Next run", ({ nextRun }) => nextRun && [relativeTime(nextRun), h("small", {}, fullTime(nextRun))]],
+  ["Member", ({ member }) => member && memberLabel(context.summary, member)],
+  context.mayAct && ["Actions", ({ name }) => trigger(context, name), "actions"],
+], all.toSorted((one, other) => one.name.localeCompare(other.name)), ({ name }) => name);
+
+export const schedules = {
+  title: () => "Schedules",
+
+  load: (hub) => read(hub, "schedules"),
+
+  render: (context, page) => [
+    h("div", { class: "title" }, heading("Schedules")),
+    page && h("section", { id: "schedules", class: "card", "aria-label": "Schedules" },
+      page.schedules?.length > 0 ? rows(context, page.schedules) : empty("This hub has no @HubScheduled methods.")),
+  ],
+};

@@ -1,0 +1,208 @@
+/** Renders the monitors with their latest results, and handles adding, pausing and removing them. */
+
+const PAGE = 20;
+const POLL_INTERVAL = 2_000;
+const TIMEOUT = 15_000;
+const SLOW = 1_000; // the response time in milliseconds at which a bar stops growing
+const BAR = 6;
+const HEIGHT = 30;
+
+const list = document.getElementById("monitors");
+const added = document.getElementById("added");
+const form = document.getElementById("add");
+const file = document.getElementById("file");
+const status = document.getElementById("status");
+const rows = new Map();
+let after = "";
+let next;
+let timer;
+
+function showMessage(text, kind = "info") {
+  added.textContent = text;
+  added.dataset.kind = kind;
+}
+
+async function send(url, options) {
+  try {
+    const response = await fetch(url, options);
+    if (response.ok) {
+      return response.status === 204 ? {} : await response.json();
+    }
+    const problem = await response.json().catch(() => ({}));
+    showMessage(problem.detail ?? `Request failed (${response.status}).`, "bad");
+  } catch {
+    showMessage("Cannot reach this member.", "bad");
+  }
+  return undefined;
+}
+
+function part(parent, name, className) {
+  const node = parent.appendChild(document.createElement(name));
+  node.className = className ?? "";
+  return node;
+}
+
+function button(parent, onClick) {
+  const node = part(parent, "button");
+  node.type = "button";
+  node.addEventListener("click", async () => {
+    await onClick();
+    load();
+  });
+  return node;
+}
+
+/** Create a monitor's row, which is then updated in place to preserve the keyboard focus. */
+function create(id) {
+  const item = document.createElement("li");
+  const path = `monitors/${encodeURIComponent(id)}`;
+  const row = { item, state: part(item, "span", "state") };
+  const what = part(item, "div", "what");
+  row.name = part(what, "b");
+  row.url = part(what, "span");
+  row.bars = part(item, "div");
+  row.uptime = part(item, "div", "uptime");
+  const buttons = part(item, "div", "buttons");
+  row.pause = button(buttons, () => send(`${path}/${row.paused ? "resume" : "pause"}`, { method: "POST" }));
+  const remove = button(buttons, () => send(path, { method: "DELETE" }));
+  remove.textContent = "Remove";
+  remove.setAttribute("aria-label", `Remove ${id}`);
+  row.name.textContent = id;
+  row.name.title = id;
+  return row;
+}
+
+const isUp = (result) => !result.error && result.status < 400;
+const outcome = (result) => result.error ?? `${result.status}`;
+
+function state(report) {
+  const [newest] = report.results;
+  if (!report.answered) {
+    return "away";
+  }
+  if (report.paused) {
+    return "paused";
+  }
+  return newest ? (isUp(newest) ? "up" : "down") : "new";
+}
+
+/** Draw a bar for each check, with the newest on the right. Failed checks have the full height. */
+function bars(results) {
+  const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
+  svg.setAttribute("viewBox", `0 0 ${PAGE * BAR} ${HEIGHT}`);
+  svg.setAttribute("role", "img");
+  svg.setAttribute("aria-label", `${results.filter(isUp).length} of the last ${results.length} checks succeeded`);
+  results.forEach((result, i) => {
+    const bar = svg.appendChild(document.createElementNS("http://www.w3.org/2000/svg", "rect"));
+    const height = isUp(result) ? 5 + Math.min(1, result.millis / SLOW) * (HEIGHT - 10) : HEIGHT;
+    const shape = { x: (PAGE - 1 - i) * BAR, y: HEIGHT - height, width: BAR - 2, height, class: isUp(result) ? "" : "down" };
+    Object.entries(shape).forEach(([key, value]) => bar.setAttribute(key, value));
+    const title = bar.appendChild(document.createElementNS("http://www.w3.org/2000/svg", "title"));
+    title.textContent = `${new Date(result.time).toLocaleTimeString("en-GB")}: ${outcome(result)}, ${result.millis} ms`;
+  });
+  return svg;
+}
+
+function fill(row, report) {
+  const kind = state(report);
+  const [newest] = report.results;
+  row.paused = report.paused;
+  row.state.textContent = kind;
+  row.state.dataset.kind = kind;
+  row.url.textContent = kind === "down" ? `${outcome(newest)} from ${report.monitor.url}` : report.monitor.url;
+  row.url.title = row.url.textContent;
+  row.bars.replaceChildren(bars(report.results));
+  row.uptime.textContent = report.uptime === null ? "" : `${Math.floor(report.uptime * 1000) / 10} %`;
+  part(row.uptime, "span").textContent = report.averageMillis === null ? "" : `${Math.round(report.averageMillis)} ms`;
+  row.pause.textContent = report.paused ? "Resume" : "Pause";
+  row.pause.setAttribute("aria-label", `${row.pause.textContent} ${report.monitor.id}`);
+}
+
+function show(page) {
+  const shown = new Set(page.monitors.map((report) => report.monitor.id));
+  rows.forEach((row, id) => {
+    if (!shown.has(id)) {
+      row.item.remove();
+      rows.delete(id);
+    }
+  });
+  page.monitors.forEach((report, i) => {
+    const { id } = report.monitor;
+    if (!rows.has(id)) {
+      rows.set(id, create(id));
+    }
+    const row = rows.get(id);
+    fill(row, report);
+    if (list.children[i] !== row.item) {
+      list.insertBefore(row.item, list.children[i] ?? null);
+    }
+  });
+  next = page.next;
+  document.getElementById("no-monitors").hidden = shown.size > 0 || after !== "";
+  document.getElementById("pages").hidden = !next && after === "";
+  document.getElementById("first").disabled = after === "";
+  document.getElementById("next").disabled = !next;
+}
+
+/** Load the current page of monitors, and keep polling while the browser tab is visible. */
+async function load() {
+  clearTimeout(timer);
+  if (!document.hidden) {
+    const requested = after;
+    try {
+      const response = await fetch(`monitors?with=results&limit=${PAGE}&after=${encodeURIComponent(requested)}`,
+        { signal: AbortSignal.timeout(TIMEOUT) });
+      status.textContent = response.ok ? "" : `The request failed (${response.status}). The monitors below may be out of date.`;
+      if (response.ok && requested === after) {
+        show(await response.json());
+      }
+    } catch {
+      status.textContent = "Connection lost. The monitors below may be out of date.";
+    }
+  }
+  clearTimeout(timer);
+  timer = setTimeout(load, POLL_INTERVAL);
+}
+
+function turnTo(place) {
+  after = place;
+  load();
+}
+
+async function add(event) {
+  event.preventDefault();
+  const { url, id, interval } = Object.fromEntries(new FormData(form));
+  const name = id.trim() || url.trim().replace(/^\w+:\/*/, "").replace(/\/$/, "");
+  const started = await send("monitors", {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify({ id: name, url, interval }),
+  });
+  if (started) {
+    showMessage(`Now monitoring ${name}.`);
+    form.reset();
+    document.getElementById("url").focus();
+    load();
+  }
+}
+
+async function importFile() {
+  if (file.files.length > 0) {
+    const body = new FormData();
+    body.append("file", file.files[0]);
+    showMessage("Importing the file …");
+    const started = await send("monitors/import", { method: "POST", body });
+    if (started) {
+      showMessage(`${started.outcomes.length.toLocaleString("en")} monitors were added.`);
+    }
+    file.value = "";
+    load();
+  }
+}
+
+form.addEventListener("submit", add);
+file.addEventListener("change", importFile);
+document.getElementById("first").addEventListener("click", () => turnTo(""));
+document.getElementById("next").addEventListener("click", () => turnTo(next));
+document.addEventListener("visibilitychange", load);
+load();
