@@ -268,3 +268,15 @@ tests:
         eval_time: 7m
         exp_samples:
           - {labels: '{alertname="ProcessHubScheduleOverdue"}', value: 1}
+  - name: a certificate is about to expire, and another member has no TLS
+    interval: 1m
+    input_series:
+      - {series: 'processhub_tls_certificate_expiry_seconds{job="feeds", instance="a"}', values: '605100-60x9'}
+      - {series: 'processhub_tls_certificate_expiry_seconds{job="other", instance="b"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubCertificateExpires"}', value: 1}

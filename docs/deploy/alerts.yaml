@@ -61,6 +61,10 @@ groups:
         expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
         labels: {severity: warning}
         annotations: {summary: "The next run of schedule {{ $labels.schedule }} is more than 5 minutes late."}
+      - alert: ProcessHubCertificateExpires
+        expr: processhub_tls_certificate_expiry_seconds < 7 * 86400
+        labels: {severity: warning}
+        annotations: {summary: "The TLS certificate of {{ $labels.instance }} expires in less than 7 days."}
       - alert: ProcessHubSlow
         expr: processhub_loop_lag_seconds > 0.3
         for: 5m

@@ -7,6 +7,10 @@ data:
     spring:
       application: {name: feeds}
       lifecycle: {timeout-per-shutdown-phase: 15s}
+      ssl.bundle.pem.cluster:
+        keystore: {certificate: "file:/tls/tls.crt", private-key: "file:/tls/tls.key"}
+        truststore: {certificate: "file:/tls/ca.crt"}
+        reload-on-update: true
     server: {port: 8080, address: "${POD_IP}", shutdown: graceful}
     processhub:
       partition-tolerance: {strategy: majority-quorum, majority-quorum: {initial-cluster-size: 3}}
@@ -16,6 +20,7 @@ data:
         port: 5701
         bind-address: ${POD_IP}
         member-name: ${POD_NAME}           # identifies the member when its pod is recreated with a new address
+        ssl: {bundle: cluster}
         join:
           mode: kubernetes
           kubernetes: {service-dns: feeds-members}
@@ -95,10 +100,12 @@ spec:
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
-          volumeMounts: [{name: config, mountPath: /config}]
+          volumeMounts: [{name: config, mountPath: /config}, {name: tls, mountPath: /tls, readOnly: true}]
       volumes:
         - name: config
           configMap: {name: feeds}
+        - name: tls
+          secret: {secretName: feeds-tls}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -108,8 +115,8 @@ spec:
   selector:
     matchLabels: {app: feeds}
 ---
-# The member port (5701) and the management port (8081) require no authentication. This policy restricts the member port to
-# members, and the management port to the monitoring namespace (Prometheus).
+# This policy restricts the member port (5701) to members. It restricts the management port (8081), which requires no
+# authentication, to the monitoring namespace (Prometheus).
 # Operators connect with: kubectl port-forward feeds-0 8081
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -88,16 +88,17 @@ final class Architecture {
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
                 "event", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
-        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire"));
+        table.put("hazelcast.tls", List.of("", "runtime"));
+        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.tls"));
         table.put("hazelcast.map",
                 List.of("", "protocol", "registry", "runtime", "hazelcast.wire", "hazelcast.bridge"));
         table.put("hazelcast.delivery", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge"));
-        table.put("hazelcast",
-                List.of("", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.map", "hazelcast.delivery"));
+        table.put("hazelcast", List.of("", "runtime", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
+                "hazelcast.map", "hazelcast.delivery"));
         table.put("durability", List.of("", "protocol", "runtime"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
-        table.put("metrics", List.of("", "restart", "type", "state", "child", "hub", "schedule"));
+        table.put("metrics", List.of("", "restart", "runtime", "type", "state", "child", "hub", "schedule"));
         table.put("actuate", List.of("", "restart", "runtime", "child", "hub", "schedule", "metrics"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
@@ -186,8 +187,9 @@ final class Architecture {
                     "org.junit..", "org.assertj..", "org.awaitility.."));
     }
 
+    /** The {@code tls} package is exempt, because it reads Spring Boot's SSL bundles. */
     static ArchRule springStaysOutOfTheHazelcastPackage() {
-        return noClasses().that(under("hazelcast"))
+        return noClasses().that(under("hazelcast").and(not(under("hazelcast.tls"))))
             .should()
             .dependOnClassesThat(resideInAPackage("org.springframework.."));
     }

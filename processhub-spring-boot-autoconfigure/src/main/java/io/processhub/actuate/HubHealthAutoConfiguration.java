@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.processhub.internal.actuate.HubHealthProperties;
 import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.runtime.TlsStatus;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,12 +33,13 @@ public final class HubHealthAutoConfiguration {
     @ConditionalOnEnabledHealthIndicator("processhub")
     @ConditionalOnMissingBean(name = "processHubHealthContributor")
     CompositeHealthContributor processHubHealthContributor(ObjectProvider<HubParts> hubs,
-            HubHealthProperties properties) {
+            HubHealthProperties properties, ObjectProvider<TlsStatus> tls) {
         Map<String, HubHealthIndicator> entries = new LinkedHashMap<>();
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
                     new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
-                            () -> HubHealthIndicator.detailsOf(parts.hub()), properties.failingShare())));
+                            () -> HubHealthIndicator.detailsOf(parts.hub()), properties.failingShare(),
+                            tls.getIfAvailable())));
         return CompositeHealthContributor.fromMap(entries);
     }
 

@@ -9,10 +9,13 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.Quorum;
+import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
 import io.processhub.internal.child.BlockedCode;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.runtime.TlsStatus;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -23,7 +26,8 @@ import org.springframework.context.Lifecycle;
  * <ul>
  * <li>{@code UP} while this member may run children.</li>
  * <li>{@code OUT_OF_SERVICE} while this member has no quorum, too many of its children
- * are failing, or the hub is not running.</li>
+ * are failing, its TLS settings keep it out of the cluster, or the hub is not
+ * running.</li>
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
@@ -44,6 +48,8 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private final double failingShare;
 
+    private final @Nullable TlsStatus tls;
+
     /**
      * Create an indicator whose status does not depend on failing children.
      * @param hub the hub to check
@@ -51,7 +57,7 @@ public final class HubHealthIndicator implements HealthIndicator {
      * application stops it
      */
     public HubHealthIndicator(Hub hub, Lifecycle lifecycle) {
-        this(hub, lifecycle, Map::of, Map::of, 0);
+        this(hub, lifecycle, Map::of, Map::of, 0, null);
     }
 
     /**
@@ -64,14 +70,16 @@ public final class HubHealthIndicator implements HealthIndicator {
      * @param moreDetails supplies details that do not affect the status
      * @param failingShare the fraction of failing children at which this member is out of
      * service, or 0 to disable the check
+     * @param tls the state of TLS between members, or {@code null} if it is unknown
      */
     HubHealthIndicator(Hub hub, Lifecycle lifecycle, Supplier<Map<ChildKey, String>> computing,
-            Supplier<Map<String, Object>> moreDetails, double failingShare) {
+            Supplier<Map<String, Object>> moreDetails, double failingShare, @Nullable TlsStatus tls) {
         this.hub = hub;
         this.lifecycle = lifecycle;
         this.computing = computing;
         this.moreDetails = moreDetails;
         this.failingShare = failingShare;
+        this.tls = tls;
     }
 
     /**
@@ -110,6 +118,11 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     @Override
     public Health health() {
+        Health health = hubHealth();
+        return (this.tls != null) ? TlsHealth.addTo(health, this.tls, this.hub) : health;
+    }
+
+    private Health hubHealth() {
         if (this.hub.isAlive()) {
             return health(this.hub.quorum());
         }

@@ -7,6 +7,8 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.metrics.MeteredHubs;
 import io.processhub.internal.metrics.ObservedChildren;
 import io.processhub.internal.metrics.ScheduleMeters;
+import io.processhub.internal.metrics.TlsMeters;
+import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.internal.schedule.HubSchedules;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,6 +44,11 @@ public final class HubMetricsAutoConfiguration {
         ScheduleMeters processHubScheduleMeters(ObjectProvider<HubSchedules> schedules,
                 ObjectProvider<MeterRegistry> registry) {
             return new ScheduleMeters(schedules, registry);
+        }
+
+        @Bean
+        TlsMeters processHubTlsMeters(ObjectProvider<TlsStatus> tls) {
+            return new TlsMeters(tls.getIfAvailable());
         }
 
     }

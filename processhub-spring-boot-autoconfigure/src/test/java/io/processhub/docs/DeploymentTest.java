@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,12 @@ import java.util.stream.StreamSupport;
 
 import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
+import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.support.TestCa;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
@@ -87,9 +91,20 @@ class DeploymentTest {
             .isEqualTo("metadata.name");
     }
 
-    /** Simulates the permanent loss of two of the three members. */
+    /**
+     * Simulates the permanent loss of two of the three members. The certificates come
+     * from the commands in the manual.
+     */
     @Test
-    void applicationStartsWithKubernetesSettingsAndOperatorCanResetClusterSize() throws Exception {
+    void applicationStartsWithKubernetesSettingsAndOperatorCanResetClusterSize(@TempDir Path root) throws Exception {
+        TestCa.run(root,
+                Snippet.all()
+                    .filter((snippet) -> snippet.text().startsWith("mkdir tls"))
+                    .findFirst()
+                    .orElseThrow()
+                    .text());
+        this.settings.replaceAll((_, value) -> (value instanceof String text)
+                ? text.replace("file:/tls/", "file:" + root.resolve("tls") + "/") : value);
         List<String> here = List.of("POD_IP=127.0.0.1", "POD_NAME=feeds-0", "server.port=0", "management.server.port=0",
                 "processhub.cluster.join.mode=single");
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Feeds.class)
@@ -103,6 +118,7 @@ class DeploymentTest {
                 .isEqualTo(200);
             String ready = requests + this.pod.at("/containers/0/readinessProbe/httpGet/path").asString();
             assertThat(status(ready, null)).as("not ready without quorum").isEqualTo(503);
+            assertThat(context.getBean(TlsStatus.class).certificateExpiry()).isInTheFuture();
             assertThat(documentedCommands()).isNotEmpty()
                 .allSatisfy((path) -> assertThat(status(management + path, null)).as(path).isEqualTo(200));
             assertThat(status(management + "/actuator/processhub/default/reset-cluster-size", "{\"members\": 1}"))

@@ -53,8 +53,11 @@ class ManifestTest {
             .map((probe) -> this.container.at("/" + probe + "/httpGet/port").asString())).isSubsetOf(ports);
         assertThat(DeploymentTest.manifest("Service", "feeds").at("/spec/ports/0/targetPort").asString()).isIn(ports);
         assertThat(names(this.container.path("volumeMounts"))).isEqualTo(names(this.pod.at("/spec/volumes")));
-        assertThat(this.pod.at("/spec/volumes").valueStream()).allSatisfy((volume) -> assertThat(this.manifests)
-            .anyMatch((manifest) -> isNamed(manifest, "ConfigMap", volume.at("/configMap/name").asString())));
+        assertThat(this.pod.at("/spec/volumes").valueStream().filter((volume) -> !volume.has("secret")))
+            .allSatisfy((volume) -> assertThat(this.manifests)
+                .anyMatch((manifest) -> isNamed(manifest, "ConfigMap", volume.at("/configMap/name").asString())));
+        assertThat(Snippet.read(Snippet.ROOT.resolve("docs/deployment.md")))
+            .contains("create secret generic " + this.pod.at("/spec/volumes/1/secret/secretName").asString() + " ");
         assertThat(this.container.path("env").toString())
             .contains("\"file:" + this.container.at("/volumeMounts/0/mountPath").asString() + "/\"");
     }

@@ -66,7 +66,10 @@ final class FaultCluster implements AutoCloseable {
      */
     FaultCluster(Net net, String strategy, String... options) throws IOException {
         this.net = net;
-        this.options = List.of(options);
+        this.options = new ArrayList<>(List.of(options));
+        if (Boolean.getBoolean("faults.tls")) {
+            this.options.addAll(DocumentedCertificates.arguments());
+        }
         this.links = new Links(net);
         this.links.heal();
         this.target = new Target(net.here());

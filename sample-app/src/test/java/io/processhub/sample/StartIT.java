@@ -49,6 +49,7 @@ class StartIT {
     void composeFileSettingsFormAQuorumOfThreeMembers() throws IOException {
         int port = FreePorts.first(3);
         String file = Files.readString(Path.of("..", "docs", "deploy", "compose.yaml"))
+            .replace("file:/tls", "file:" + DocumentedCertificates.create())
             .replace("one:5701", "one:" + port)
             .replace("two:5701", "two:" + (port + 1))
             .replace("three:5701", "three:" + (port + 2));

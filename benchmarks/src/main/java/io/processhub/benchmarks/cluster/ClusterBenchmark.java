@@ -20,7 +20,7 @@ import io.processhub.benchmarks.report.Report;
  * Measures clusters of three JVMs, plus a fourth for joins. Subjects run alternately in
  * forward and reverse order, so that other load on the machine affects all of them
  * equally. A subject and its variants from other commits run at the same time and take
- * {@link Turns}.
+ * {@link Turns}, and so do {@code divergence} and {@code tls}.
  */
 public final class ClusterBenchmark {
 
@@ -58,7 +58,8 @@ public final class ClusterBenchmark {
 
     private static List<List<String>> withTheirCommits(List<String> names) {
         return List.copyOf(names.stream()
-            .collect(Collectors.groupingBy(Subject::kind, LinkedHashMap::new, Collectors.toList()))
+            .collect(Collectors.groupingBy((name) -> Subject.kind(name).replace("tls", "divergence"),
+                    LinkedHashMap::new, Collectors.toList()))
             .values());
     }
 

@@ -37,9 +37,10 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
 
     /**
      * Return the subject with the given name: a partition tolerance strategy, {@code
-     * patient} (a heartbeat timeout that tolerates long GC pauses), {@code hot-swap},
-     * {@code handover} (hot swap with state), {@code pekko} or {@code ignite}. A suffix,
-     * as in {@code divergence@38d1d94}, selects the library of that commit.
+     * patient} (a heartbeat timeout that tolerates long GC pauses), {@code tls},
+     * {@code hot-swap}, {@code handover} (hot swap with state), {@code pekko} or
+     * {@code ignite}. A suffix, as in {@code divergence@38d1d94}, selects the library of
+     * that commit.
      */
     static Subject named(String name) {
         String kind = kind(name);
@@ -50,6 +51,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
             case "handover" ->
                 hub(name, "stateful", List.of("join", "sigterm"), HOT, "--processhub.migration.hot-swap.handover=true");
             case "patient" -> hub(name, "idle", Trial.USUAL, "--processhub.cluster.heartbeat-timeout=60s");
+            case "tls" -> hub(name, "idle", Trial.USUAL, tlsArguments());
             case "static-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     TOLERANCE + "static-quorum.quorum-size=2");
             case "majority-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
@@ -67,6 +69,27 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
 
     private static Subject hub(String name, String child, List<String> phases, String... arguments) {
         return new Subject(name, MemberApplication.class, List.of(), List.of(arguments), child, phases);
+    }
+
+    /** Create a self-signed certificate, and return the arguments that use it. */
+    private static String[] tlsArguments() {
+        try {
+            Path store = Files.createTempDirectory("benchmark-tls").resolve("cluster.p12");
+            Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                    "-genkeypair", "-keyalg", "EC", "-dname", "CN=benchmark", "-storepass", "benchmark", "-keystore",
+                    store.toString())
+                .start();
+            if (keytool.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("Failed to create a certificate with keytool");
+            }
+            String bundle = "--spring.ssl.bundle.jks.cluster.";
+            return new String[] { "--processhub.cluster.ssl.bundle=cluster", bundle + "keystore.location=" + store,
+                    bundle + "keystore.password=benchmark", bundle + "truststore.location=" + store,
+                    bundle + "truststore.password=benchmark" };
+        }
+        catch (IOException ex) {
+            throw new IllegalStateException(ex);
+        }
     }
 
     /** Start an H2 server that runs until this JVM exits, and return its URL. */

@@ -10,11 +10,15 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.internal.hazelcast.MemberTls;
+import io.processhub.internal.hazelcast.TlsBarrier;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.hazelcast.tls.ReloadableTlsContext;
 import io.processhub.internal.hub.MinMembersBarrier;
 import io.processhub.internal.runtime.HostAddress;
 import io.processhub.internal.runtime.MemberDirectory;
@@ -29,6 +33,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.hazelcast.autoconfigure.HazelcastConfigCustomizer;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -55,7 +61,7 @@ public class HazelcastConfiguration {
     ManagedMember processHubOwnMember(ObjectProvider<HubSettings> settings, ObjectProvider<StaticChildren> children,
             JoinConfigurer joining, ObjectProvider<Config> configs, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties, ObjectProvider<HazelcastMember.Starter> starters,
-            Environment environment) {
+            MemberTls tls, Environment environment) {
         return new ManagedMember(() -> {
             // Validate the properties of all hubs before the member joins a cluster.
             List<HubSettings> hubs = settings.orderedStream().toList();
@@ -65,17 +71,28 @@ public class HazelcastConfiguration {
             // Spring Boot's Hazelcast module, nothing else would.
             Config applications = configs.getIfUnique();
             if (applications != null) {
+                if (tls.isEnabled()) {
+                    throw HubNode.cannotUseTls("a Hazelcast Config bean");
+                }
                 LeaseCheck.requireAll(hubs,
                         (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
-                return starter.start(applications);
+                return starter.start(tls.addTo(applications));
             }
             Config config = complete(joining.config(), maps, properties);
             if (isVerboseLoggingEnabled(environment)) {
                 HazelcastConfigs.tellAll(config);
             }
             LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
-            return starter.start(config);
+            return starter.start(tls.addTo(config));
         });
+    }
+
+    @Bean
+    MemberTls processHubMemberTls(ProcessHubProperties properties, ObjectProvider<SslBundles> bundles) {
+        ClusterProperties.Ssl ssl = PropertyValidation.under("processhub.cluster",
+                () -> properties.cluster().ssl().validated());
+        return new MemberTls((ssl.bundle() == null) ? null : ReloadableTlsContext
+            .of(bundles.getIfAvailable(DefaultSslBundleRegistry::new), ssl.bundle(), ssl.allowedNames()));
     }
 
     @Bean(name = OWN, defaultCandidate = false, destroyMethod = "")
@@ -92,14 +109,16 @@ public class HazelcastConfiguration {
 
     @Bean
     MinMembersBarrier processHubGathering(ProcessHubProperties properties, JoinConfigurer joining,
-            ObjectProvider<HubNode> nodes, ApplicationContext context) {
+            ObjectProvider<HubNode> nodes, MemberTls tls, ApplicationContext context) {
         HubNode any = nodes.stream().findFirst().orElseThrow();
         if (properties.cluster().secret() != null) {
             any.requireSecret();
         }
+        any.checkTls(tls);
+        TlsBarrier matchingTls = new TlsBarrier(tls, any.hazelcast(), nodes.stream().map(HubNode::cluster).toList());
         return new MinMembersBarrier(() -> any.hazelcast().getCluster().getMembers().size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
-                () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT));
+                () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT), matchingTls::await);
     }
 
     /** Return whether a Hazelcast logger is set to a level below {@code WARN}. */

@@ -9,9 +9,9 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.HazelcastRequirements;
 import io.processhub.internal.hazelcast.MapProtection;
+import io.processhub.internal.hazelcast.MemberTls;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ import org.springframework.beans.factory.ObjectProvider;
  * @param hazelcast the member, started by ProcessHub or by the application
  * @param cluster the hub's connection to the other members
  */
-record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoCloseable {
+record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(HubNode.class);
 
@@ -106,6 +106,32 @@ record HubNode(HazelcastInstance hazelcast, Cluster cluster) implements AutoClos
                     List.of("Members can join the instance without processhub.cluster.secret: pass its configuration "
                             + "through io.processhub.hazelcast.ClusterSecret.addTo before creating the instance."));
         }
+    }
+
+    /**
+     * Check that the member uses TLS if it is configured, and otherwise warn if other
+     * machines can reach the member.
+     * @throws HubStartException if the application created the instance
+     */
+    void checkTls(MemberTls tls) {
+        if (tls.isEnabled() && !tls.isIn(this.hazelcast.getConfig())) {
+            throw cannotUseTls("a HazelcastInstance");
+        }
+        Member member = this.hazelcast.getCluster().getLocalMember();
+        if (!tls.isEnabled() && !member.getSocketAddress().getAddress().isLoopbackAddress()) {
+            log.warn("This member listens on {} without TLS. Anyone who can reach that port or its traffic can read and"
+                    + " change the data of all children. Set processhub.cluster.ssl.bundle to authenticate and encrypt"
+                    + " the connections between members.", this.cluster.address());
+        }
+    }
+
+    /** Report that the application's Hazelcast may accept clients or multicast. */
+    static HubStartException cannotUseTls(String bean) {
+        return new HubStartException(
+                "processhub.cluster.ssl.bundle is set, but the application provides " + bean
+                        + ". ProcessHub can protect only the Hazelcast member that it configures itself.",
+                "Remove the application's Hazelcast configuration, or create its instance in a method annotated with"
+                        + " @Bean(defaultCandidate = false). The hub then starts its own member, with TLS.");
     }
 
     @Override

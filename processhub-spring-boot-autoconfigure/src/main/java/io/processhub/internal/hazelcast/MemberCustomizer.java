@@ -5,17 +5,24 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ListenerConfig;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.hazelcast.ClusterSecret;
+import io.processhub.internal.hazelcast.MemberPortProbe.Census;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.tls.Handshakes;
+import io.processhub.internal.hazelcast.tls.TlsContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Customizes logging and the search for other members, for one member that ProcessHub
- * starts. Other Hazelcast instances in the JVM are not affected.
+ * Customizes logging, TLS and the search for other members, for one member that
+ * ProcessHub starts. Other Hazelcast instances in the JVM are not affected.
  */
 public final class MemberCustomizer implements MemberLauncher.Callbacks {
 
@@ -25,7 +32,16 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
      */
     private static final Duration PAUSED_PEER_TIMEOUT = Duration.ofSeconds(30);
 
-    private final MemberPortProbe probe = new MemberPortProbe();
+    private static final String KEY = "processhub.customizer";
+
+    private final MemberTls tls;
+
+    private final @Nullable Handshakes handshakes;
+
+    private final MemberPortProbe probe;
+
+    /** The addresses of the most recent search. */
+    private volatile List<Address> searched = List.of();
 
     private final PeerMonitor peers = new PeerMonitor();
 
@@ -34,6 +50,12 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
      * start.
      */
     public MemberCustomizer(Config config) {
+        String clusterName = ClusterSecret.plainName(config);
+        this.tls = MemberTls.of(config);
+        Supplier<TlsContext> contexts = this.tls.contexts();
+        this.handshakes = (contexts != null) ? new Handshakes(contexts, clusterName) : null;
+        this.probe = new MemberPortProbe(this.tls, clusterName);
+        config.getUserContext().put(KEY, this);
         MemberLogFilter.prepare(config);
         config.addListenerConfig(new ListenerConfig(this.probe));
         config.addListenerConfig(new ListenerConfig(this.peers));
@@ -50,7 +72,7 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         List<Address> others = others(node, addresses);
         this.peers.searching(
                 others.stream().map((address) -> ListedMembers.format(address.getHost(), address.getPort())).toList());
-        return this.probe.candidates(others, probeTimeout(node));
+        return candidates(node, others);
     }
 
     @Override
@@ -60,12 +82,35 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         if (node.joinConfig().getTcpIpConfig() instanceof ListedMembers listed) {
             this.peers.searching(listed.describePeers(node.address()));
         }
-        return this.probe.candidates(others(node, possible), probeTimeout(node));
+        return candidates(node, others(node, possible));
+    }
+
+    private Collection<Address> candidates(MemberNode node, List<Address> addresses) {
+        this.searched = addresses;
+        return this.probe.candidates(addresses, probeTimeout(node));
+    }
+
+    /** Probe the addresses of the most recent search that are not in the cluster. */
+    static Census probePeers(HazelcastInstance hazelcast) {
+        return (hazelcast.getUserContext().get(KEY) instanceof MemberCustomizer member)
+                ? member.probe.census(others(MemberNode.of(hazelcast), member.searched)) : new Census(0, 0);
+    }
+
+    @Override
+    public @Nullable Handshakes handshakes() {
+        return this.handshakes;
+    }
+
+    @Override
+    public boolean acceptsConnection() {
+        return !this.tls.isHidden();
     }
 
     @Override
     public void searched(MemberNode node) {
-        this.peers.searched(node);
+        if (this.tls.mismatches().isEmpty()) {
+            this.peers.searched(node);
+        }
     }
 
     /**

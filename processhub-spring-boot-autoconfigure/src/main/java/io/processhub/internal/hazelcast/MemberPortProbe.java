@@ -3,32 +3,38 @@ package io.processhub.internal.hazelcast;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import javax.net.ssl.SSLException;
+
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
+import io.processhub.internal.hazelcast.tls.ProtocolHeaders;
+import io.processhub.internal.hazelcast.tls.TlsContext;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**
  * Checks whether a Hazelcast member listens at an address, by sending the member protocol
  * header. Hazelcast itself waits for minutes if a peer, such as another program or a
- * paused member, accepts a connection and never responds.
+ * paused member, accepts a connection and never responds. The probe also finds the
+ * members whose TLS settings do not match, and reports them to {@link MemberTls}.
  */
 final class MemberPortProbe extends MembershipAdapter {
 
     private static final Logger log = EscapingLogger.of(MemberPortProbe.class);
 
-    private static final byte[] PROTOCOL_HEADER = "HZC".getBytes(StandardCharsets.US_ASCII);
+    private static final String CLOSED = "that member closed the connection during the TLS handshake";
 
     private static final int CONNECT_MILLIS = 2_000;
 
@@ -44,22 +50,39 @@ final class MemberPortProbe extends MembershipAdapter {
      */
     private static final int RETRY_MILLIS = 1_500;
 
-    private enum ProbeResult {
+    /** The numbers of peers whose TLS settings do and do not match this member's. */
+    record Census(int matching, int mismatching) {
+    }
+
+    private sealed interface ProbeResult {
+
+    }
+
+    private enum Peer implements ProbeResult {
 
         MEMBER, NOBODY, STRANGER, SILENT
 
     }
 
+    private record Mismatch(String cause) implements ProbeResult {
+    }
+
+    private final MemberTls tls;
+
+    private final byte[] tlsRequired;
+
     private final int responseMillis;
 
     private final Set<Address> unresponsive = ConcurrentHashMap.newKeySet();
 
-    MemberPortProbe() {
-        this(RESPONSE_MILLIS);
+    MemberPortProbe(MemberTls tls, String clusterName) {
+        this(tls, clusterName, RESPONSE_MILLIS);
     }
 
     /** Create a probe with the given response timeout. */
-    MemberPortProbe(int responseMillis) {
+    MemberPortProbe(MemberTls tls, String clusterName, int responseMillis) {
+        this.tls = tls;
+        this.tlsRequired = ProtocolHeaders.tlsRequired(clusterName);
         this.responseMillis = responseMillis;
     }
 
@@ -81,21 +104,28 @@ final class MemberPortProbe extends MembershipAdapter {
     Collection<Address> candidates(Collection<Address> addresses, Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         Map<Address, ProbeResult> found = probe(addresses);
-        while (found.containsValue(ProbeResult.SILENT) && !found.containsValue(ProbeResult.MEMBER)
-                && System.nanoTime() - end < 0 && !Thread.currentThread().isInterrupted()) {
+        while (found.containsValue(Peer.SILENT) && !found.containsValue(Peer.MEMBER) && System.nanoTime() - end < 0
+                && !Thread.currentThread().isInterrupted()) {
             found = probe(addresses);
         }
         Set<Address> others = new HashSet<>();
         found.forEach((address, who) -> {
-            if (who == ProbeResult.MEMBER || who == ProbeResult.NOBODY) {
+            if (who == Peer.MEMBER || who == Peer.NOBODY) {
                 this.unresponsive.remove(address);
                 others.add(address);
             }
-            else if (this.unresponsive.add(address)) {
+            else if (this.unresponsive.add(address) && !(who instanceof Mismatch)) {
                 Thread.ofVirtual().name("processhub-greeting").start(() -> warnOf(address, who));
             }
         });
         return others;
+    }
+
+    /** Probe the addresses once, and count the members that respond. */
+    Census census(Collection<Address> addresses) {
+        Map<Address, ProbeResult> found = probe(addresses);
+        return new Census(Collections.frequency(found.values(), Peer.MEMBER),
+                (int) found.values().stream().filter(Mismatch.class::isInstance).count());
     }
 
     /**
@@ -104,12 +134,16 @@ final class MemberPortProbe extends MembershipAdapter {
      * machine may need twice the timeout.
      */
     private void warnOf(Address address, ProbeResult who) {
-        if (who == ProbeResult.STRANGER || probe(address, CONNECT_MILLIS, this.responseMillis) != ProbeResult.MEMBER) {
+        if (who == Peer.STRANGER || isNoMember(probe(address, CONNECT_MILLIS, this.responseMillis))) {
             log.warn(
                     "No member responds on port {} of {}. The port belongs to another program or to a paused member, or"
                             + " the machine is unreachable. Continuing without that address.",
                     address.getPort(), address.getHost());
         }
+    }
+
+    private static boolean isNoMember(ProbeResult result) {
+        return result instanceof Peer && result != Peer.MEMBER;
     }
 
     private Map<Address, ProbeResult> probe(Collection<Address> addresses) {
@@ -126,7 +160,29 @@ final class MemberPortProbe extends MembershipAdapter {
             questions.forEach(Thread::interrupt);
             Thread.currentThread().interrupt();
         }
+        reportMismatches(found);
         return Map.copyOf(found);
+    }
+
+    /** Report the mismatches. A peer that is paused keeps its previous result. */
+    private void reportMismatches(Map<Address, ProbeResult> found) {
+        Map<String, String> before = this.tls.mismatches();
+        Map<String, String> mismatches = new HashMap<>();
+        found.replaceAll((address, result) -> {
+            String peer = ListedMembers.format(address.getHost(), address.getPort());
+            if (result instanceof Mismatch(String cause)) {
+                mismatches.put(peer, cause);
+            }
+            else if (result == Peer.SILENT && before.containsKey(peer)) {
+                mismatches.put(peer, before.get(peer));
+                return new Mismatch(before.get(peer));
+            }
+            else if (result == Peer.MEMBER) {
+                this.tls.matches(peer);
+            }
+            return result;
+        });
+        this.tls.setMismatches(mismatches);
     }
 
     private ProbeResult probe(Address address) {
@@ -134,32 +190,83 @@ final class MemberPortProbe extends MembershipAdapter {
                 : probe(address, CONNECT_MILLIS, this.responseMillis);
     }
 
-    private static ProbeResult probe(Address address, int connectMillis, int answerMillis) {
+    private ProbeResult probe(Address address, int connectMillis, int answerMillis) {
+        TlsContext context = this.tls.context();
+        if (context == null) {
+            return probe(address, connectMillis, answerMillis, this::exchangeHeaders);
+        }
+        ProbeResult secure = probe(address, connectMillis, answerMillis, (socket) -> handshake(socket, context));
+        if (!(secure instanceof Mismatch)) {
+            return secure;
+        }
+        // Connect again without TLS to find out whether the peer is a member at all.
+        ProbeResult plain = probe(address, connectMillis, answerMillis, this::exchangeHeaders);
+        if (plain == Peer.MEMBER) {
+            return new Mismatch("this member uses TLS and that member does not");
+        }
+        return (plain instanceof Mismatch) ? secure : plain;
+    }
+
+    private static ProbeResult probe(Address address, int connectMillis, int answerMillis, Exchange exchange) {
         try (Socket socket = new Socket()) {
             socket.connect(address.getInetSocketAddress(), connectMillis);
-            return handshake(socket, answerMillis);
+            socket.setSoTimeout(answerMillis);
+            return run(exchange, socket);
         }
         catch (SocketTimeoutException ex) {
-            return ProbeResult.STRANGER;
+            return Peer.STRANGER;
         }
         catch (IOException ex) {
-            return ProbeResult.NOBODY;
+            return Peer.NOBODY;
         }
     }
 
-    private static ProbeResult handshake(Socket socket, int millis) {
+    private static ProbeResult run(Exchange exchange, Socket socket) {
         try {
-            socket.setSoTimeout(millis);
-            socket.getOutputStream().write(PROTOCOL_HEADER);
-            return Arrays.equals(socket.getInputStream().readNBytes(PROTOCOL_HEADER.length), PROTOCOL_HEADER)
-                    ? ProbeResult.MEMBER : ProbeResult.STRANGER;
+            return exchange.run(socket);
         }
         catch (SocketTimeoutException ex) {
-            return ProbeResult.SILENT;
+            return Peer.SILENT;
         }
         catch (IOException ex) {
-            return ProbeResult.STRANGER;
+            return Peer.STRANGER;
         }
+    }
+
+    /**
+     * Perform a TLS handshake and exchange the headers. With TLS 1.3, a client learns
+     * that its certificate was rejected only when it first reads.
+     */
+    private ProbeResult handshake(Socket socket, TlsContext context) throws IOException {
+        try {
+            ProbeResult result = exchangeHeaders(context.newClient(socket));
+            return (result == Peer.MEMBER) ? result : new Mismatch(CLOSED);
+        }
+        catch (SocketTimeoutException ex) {
+            throw ex;
+        }
+        catch (IOException ex) {
+            return new Mismatch((ex instanceof SSLException) ? TlsContext.describe(ex) : CLOSED);
+        }
+    }
+
+    private ProbeResult exchangeHeaders(Socket socket) throws IOException {
+        byte[] member = ProtocolHeaders.member();
+        socket.getOutputStream().write(member);
+        byte[] response = socket.getInputStream().readNBytes(member.length);
+        if (Arrays.equals(response, member)) {
+            return Peer.MEMBER;
+        }
+        boolean needsTls = Arrays.equals(response, Arrays.copyOf(this.tlsRequired, member.length))
+                && Arrays.equals(socket.getInputStream().readNBytes(this.tlsRequired.length - member.length),
+                        Arrays.copyOfRange(this.tlsRequired, member.length, this.tlsRequired.length));
+        return needsTls ? new Mismatch("that member uses TLS and this member does not") : Peer.STRANGER;
+    }
+
+    private interface Exchange {
+
+        ProbeResult run(Socket socket) throws IOException;
+
     }
 
 }

@@ -30,9 +30,20 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
 
     private final Runnable alive;
 
+    private final Precondition precondition;
+
     private ApplicationStartup startup = ApplicationStartup.DEFAULT;
 
     private volatile boolean running;
+
+    /** A further condition for starting the hub. */
+    @FunctionalInterface
+    public interface Precondition {
+
+        /** Wait until the condition holds, and run the callback before any waiting. */
+        void await(Runnable waiting) throws InterruptedException;
+
+    }
 
     /**
      * Create a barrier.
@@ -41,12 +52,15 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
      * @param timeout the timeout
      * @param alive marks the application as live although it is still starting, because a
      * service registry may list only live instances
+     * @param precondition awaited last, when the peers have been discovered
      */
-    public MinMembersBarrier(IntSupplier members, int minMembers, Duration timeout, Runnable alive) {
+    public MinMembersBarrier(IntSupplier members, int minMembers, Duration timeout, Runnable alive,
+            Precondition precondition) {
         this.members = members;
         this.minMembers = minMembers;
         this.timeout = timeout;
         this.alive = alive;
+        this.precondition = precondition;
     }
 
     @Override
@@ -71,6 +85,17 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
     @Override
     public void start() {
         this.running = true;
+        try {
+            awaitMembers();
+            this.precondition.await(this.alive);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting for other members", ex);
+        }
+    }
+
+    private void awaitMembers() throws InterruptedException {
         if (isComplete()) {
             return;
         }
@@ -84,14 +109,10 @@ public final class MinMembersBarrier implements SmartLifecycle, ApplicationStart
         }
     }
 
-    private boolean await() {
+    private boolean await() throws InterruptedException {
         StartupStep step = this.startup.start("processhub.members.await");
         try (StartupWait _ = StartupWait.begin()) {
             return Polling.await(this::isComplete, this.timeout);
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while waiting for other members", ex);
         }
         finally {
             step.end();

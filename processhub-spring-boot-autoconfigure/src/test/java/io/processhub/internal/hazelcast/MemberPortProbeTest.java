@@ -50,7 +50,7 @@ class MemberPortProbeTest {
                 ServerSocket stranger = serverSending("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
             Address absent = new Address("127.0.0.1", FreePorts.first(1));
             List<Address> all = List.of(address(member), address(another), address(stranger), absent);
-            MemberPortProbe probe = new MemberPortProbe();
+            MemberPortProbe probe = new MemberPortProbe(new MemberTls(null), "test");
             assertThat(probe.candidates(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),
                     address(another), absent);
             assertThat(probe.candidates(all, Duration.ZERO)).hasSize(3);
@@ -80,7 +80,7 @@ class MemberPortProbeTest {
                     }
                 }
             });
-            MemberPortProbe probe = new MemberPortProbe(50);
+            MemberPortProbe probe = new MemberPortProbe(new MemberTls(null), "test", 50);
             assertThat(probe.candidates(List.of(address(member)), Duration.ofSeconds(30)))
                 .containsExactly(address(member));
             assertThat(unanswered).hasSize(2);

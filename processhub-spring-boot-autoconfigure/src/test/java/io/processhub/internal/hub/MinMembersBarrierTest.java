@@ -67,7 +67,8 @@ class MinMembersBarrierTest {
     }
 
     private MinMembersBarrier barrier(int enough, Duration longest) {
-        return new MinMembersBarrier(this.members::get, enough, longest, this.notifications::incrementAndGet);
+        return new MinMembersBarrier(this.members::get, enough, longest, this.notifications::incrementAndGet, (_) -> {
+        });
     }
 
 }

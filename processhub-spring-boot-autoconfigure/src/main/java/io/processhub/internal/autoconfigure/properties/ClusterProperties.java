@@ -20,14 +20,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param port Port on which this member listens for other members. Unless the join mode
  * is tcp or kubernetes, the first free port of ten consecutive ports is used.
- * @param bindAddress Address on which this member listens for other members. Unless a
- * secret is set, any process that can reach it can join. Use first-non-loopback for the
- * address found by Spring Cloud Commons' InetUtils.
+ * @param bindAddress Address on which this member listens for other members. Unless TLS
+ * is on or a secret is set, any process that can reach it can join. Use
+ * first-non-loopback for the address found by Spring Cloud Commons' InetUtils.
  * @param name Name of the cluster. Only members with the same cluster name join each
  * other. Defaults to the name of the application, or of its main class.
  * @param secret Shared secret that a member needs to join the cluster. Must be the same
- * on all members, and should be long and hard to guess. If not set, any process that can
- * reach the port can join.
+ * on all members, and should be long and hard to guess. It prevents accidental joins, but
+ * unlike TLS it does not protect against an attacker on the network.
  * @param backups Number of backup copies of the registry map on other members, in
  * addition to each member's local view.
  * @param join Member discovery.
@@ -40,11 +40,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param memberName Stable name that identifies this member when it rejoins with a
  * different address, such as its pod name in a StatefulSet. Two members must never use
  * the same name at the same time. Not set by default.
+ * @param ssl Mutual TLS between members.
  */
 public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("127.0.0.1") String bindAddress,
         @Nullable String name, @Nullable String secret, @DefaultValue("1") int backups, @DefaultValue Join join,
         @DefaultValue("1s") Duration heartbeatInterval, @DefaultValue("5s") Duration heartbeatTimeout,
-        @DefaultValue("1.0") double weight, @DefaultValue Map<String, String> labels, @Nullable String memberName) {
+        @DefaultValue("1.0") double weight, @DefaultValue Map<String, String> labels, @Nullable String memberName,
+        @DefaultValue Ssl ssl) {
 
     private static final int LAST_PORT = 65_535;
 
@@ -54,6 +56,39 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
             all.put(Member.NAME_LABEL, memberName);
         }
         labels = Map.copyOf(all);
+    }
+
+    /**
+     * Properties for mutual TLS between members.
+     *
+     * @param bundle Name of the SSL bundle with this member's certificate and private key
+     * and the trusted CAs. If set, all member connections use mutual TLS 1.3.
+     * @param allowedNames Names of which a peer's certificate must have at least one, as
+     * its common name or as a DNS or URI subject alternative name. An asterisk matches
+     * any characters. If empty, every certificate from a trusted CA is accepted.
+     */
+    public record Ssl(@Nullable String bundle, @DefaultValue List<String> allowedNames) {
+
+        public Ssl {
+            allowedNames = allowedNames.stream().map(String::strip).toList();
+        }
+
+        /**
+         * Validate the properties, so that a mistake cannot silently turn a check off.
+         * @throws IllegalArgumentException if a property is invalid
+         */
+        public Ssl validated() {
+            check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
+                    "the name of an SSL bundle; remove the property to turn TLS off");
+            check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names", this.allowedNames,
+                    "processhub.cluster.ssl.bundle to be set too");
+            for (String name : this.allowedNames) {
+                check(!name.isEmpty() && !name.matches("(?i)(CN|O|OU|DC)=.*"), "ssl.allowed-names", "'" + name + "'",
+                        "a name such as orders or *.orders.example.com, without CN=");
+            }
+            return this;
+        }
+
     }
 
     /**

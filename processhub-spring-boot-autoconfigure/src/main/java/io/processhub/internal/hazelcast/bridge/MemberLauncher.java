@@ -1,6 +1,9 @@
 package io.processhub.internal.hazelcast.bridge;
 
+import java.io.EOFException;
+import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.function.Function;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
@@ -16,11 +19,17 @@ import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.config.AliasedDiscoveryConfigUtils;
+import com.hazelcast.internal.networking.Channel;
+import com.hazelcast.internal.networking.ChannelInitializer;
+import com.hazelcast.internal.networking.HandlerStatus;
+import com.hazelcast.internal.networking.InboundHandler;
+import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import com.hazelcast.spi.properties.ClusterProperty;
+import io.processhub.internal.hazelcast.tls.Handshakes;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a Hazelcast member whose search for other members can be customized. */
+/** Starts a Hazelcast member with custom member discovery and connections. */
 public final class MemberLauncher {
 
     private MemberLauncher() {
@@ -51,6 +60,12 @@ public final class MemberLauncher {
         /** Called after each attempt to join or to find another cluster. */
         void searched(MemberNode node);
 
+        /** Return what authenticates new connections, or {@code null} if TLS is off. */
+        @Nullable Handshakes handshakes();
+
+        /** Return whether to accept an incoming connection. */
+        boolean acceptsConnection();
+
     }
 
     private static final class Context extends DefaultNodeContext {
@@ -76,15 +91,35 @@ public final class MemberLauncher {
 
         @Override
         public NodeExtension createNodeExtension(Node node) {
-            MemberSocketInterceptor interceptor = this.interceptor;
-            return (interceptor == null) ? super.createNodeExtension(node) : new DefaultNodeExtension(node) {
+            return new DefaultNodeExtension(node) {
 
                 @Override
-                public MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
-                    return interceptor;
+                public @Nullable MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
+                    return (Context.this.interceptor != null) ? Context.this.interceptor
+                            : super.getSocketInterceptor(qualifier);
+                }
+
+                @Override
+                public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(
+                        ServerContext server) {
+                    return super.createChannelInitializerFn(server)
+                        .andThen((hazelcast) -> (channel) -> initialize(channel, hazelcast));
                 }
 
             };
+        }
+
+        private void initialize(Channel channel, ChannelInitializer hazelcast) throws Exception {
+            if (!channel.isClientMode() && !this.callbacks.acceptsConnection()) {
+                channel.inboundPipeline().addLast(new Rejection());
+            }
+            Handshakes handshakes = this.callbacks.handshakes();
+            if (handshakes != null) {
+                TlsChannel.initialize(channel, hazelcast, handshakes);
+            }
+            else {
+                hazelcast.initChannel(channel);
+            }
         }
 
         @Override
@@ -143,6 +178,20 @@ public final class MemberLauncher {
             return node.getProperties().getBoolean(ClusterProperty.DISCOVERY_SPI_PUBLIC_IP_ENABLED)
                     || AliasedDiscoveryConfigUtils.allUsePublicAddress(
                             AliasedDiscoveryConfigUtils.aliasedDiscoveryConfigsFrom(member.joinConfig()));
+        }
+
+    }
+
+    /** Closes a connection before anything is read from it. */
+    private static final class Rejection extends InboundHandler<ByteBuffer, ByteBuffer> {
+
+        Rejection() {
+            this.src = ByteBuffer.allocate(0);
+        }
+
+        @Override
+        public HandlerStatus onRead() throws EOFException {
+            throw new EOFException("This member does not accept connections yet");
         }
 
     }

@@ -13,6 +13,9 @@
  * the addresses that a member tries to join or report the outcome of a search. It also
  * installs the test kit's socket interceptor, which the Community edition would
  * ignore.</li>
+ * <li>{@link TlsChannel} adds handlers to the pipelines of a connection, and
+ * {@link MemberLauncher} installs them. The Community edition has no TLS and no public
+ * way to wrap a connection.</li>
  * <li>{@link MapOperations} and {@link StateBatch} run entry processors. The public API
  * does not wait for the backups of a batch, and with one or two CPUs it starts a platform
  * thread for each response.</li>

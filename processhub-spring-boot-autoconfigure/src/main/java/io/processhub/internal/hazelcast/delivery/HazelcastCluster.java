@@ -2,12 +2,14 @@ package io.processhub.internal.hazelcast.delivery;
 
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import com.hazelcast.cluster.Member;
@@ -135,6 +137,19 @@ public final class HazelcastCluster implements Cluster {
             log.debug("No peers to report: the Hazelcast instance has shut down.", ex);
         }
         return List.of();
+    }
+
+    /** Return whether another node responds within a second that it runs this hub. */
+    public boolean isRunningOnAnotherNode() {
+        List<CompletableFuture<Boolean>> responses = new ArrayList<>();
+        for (Member member : this.hazelcast.getCluster().getMembers()) {
+            if (!member.localMember()) {
+                CompletableFuture<Boolean> response = new CompletableFuture<>();
+                invoke(member.getUuid().toString(), new Delivery(this.hubId, false, List.of()), response);
+                responses.add(response.orTimeout(1, TimeUnit.SECONDS).exceptionally((_) -> false));
+            }
+        }
+        return responses.stream().anyMatch(CompletableFuture::join);
     }
 
     @Override
