@@ -144,6 +144,7 @@ class DashboardJvmTest {
         this.page.awaitText("[data-state=RUNNING]", "9,999");
         this.page.awaitText("#attention", "1 child is parked");
         assertThat(this.page.text("#attention")).contains(ShopApplication.ERROR);
+        assertThat(this.page.evaluate("document.images[0].naturalWidth").asInt()).as("the logo").isPositive();
         screenshots("overview");
         this.page.activate("Preview a join");
         this.page.awaitText("dialog[open]", "of 10,000 children would move");
