@@ -18,7 +18,7 @@
   <modules>
     <module>processhub-spring-boot-autoconfigure</module>
     <module>processhub-spring-boot-starter</module>
-    <module>browser-tests</module>
+    <module>processhub-spring-boot-autoconfigure/browser-tests</module>
     <module>sample-app</module>
   </modules>
 

@@ -5,6 +5,7 @@
     <groupId>io.processhub</groupId>
     <artifactId>processhub-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>browser-tests</artifactId>
