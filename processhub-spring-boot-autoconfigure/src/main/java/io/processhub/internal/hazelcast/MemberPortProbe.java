@@ -195,16 +195,19 @@ final class MemberPortProbe extends MembershipAdapter {
         if (context == null) {
             return probe(address, connectMillis, answerMillis, this::exchangeHeaders);
         }
-        ProbeResult secure = probe(address, connectMillis, answerMillis, (socket) -> handshake(socket, context));
-        if (!(secure instanceof Mismatch)) {
-            return secure;
+        Exchange secure = (socket) -> handshake(socket, context);
+        ProbeResult first = probe(address, connectMillis, answerMillis, secure);
+        if (!(first instanceof Mismatch)) {
+            return first;
         }
         // Connect again without TLS to find out whether the peer is a member at all.
         ProbeResult plain = probe(address, connectMillis, answerMillis, this::exchangeHeaders);
         if (plain == Peer.MEMBER) {
             return new Mismatch("this member uses TLS and that member does not");
         }
-        return (plain instanceof Mismatch) ? secure : plain;
+        // The peer has TLS on. Try again, because a network fault can also end a
+        // handshake.
+        return (plain instanceof Mismatch) ? probe(address, connectMillis, answerMillis, secure) : plain;
     }
 
     private static ProbeResult probe(Address address, int connectMillis, int answerMillis, Exchange exchange) {
