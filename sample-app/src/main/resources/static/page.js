@@ -77,11 +77,11 @@ const outcome = (result) => result.error ?? `${result.status}`;
 
 function state(report) {
   const [newest] = report.results;
-  if (!report.answered) {
-    return "away";
-  }
   if (report.paused) {
     return "paused";
+  }
+  if (!report.answered) {
+    return "away";
   }
   return newest ? (isUp(newest) ? "up" : "down") : "new";
 }

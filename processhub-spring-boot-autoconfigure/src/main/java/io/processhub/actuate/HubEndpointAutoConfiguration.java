@@ -13,6 +13,7 @@ import io.processhub.internal.actuate.ServletDashboardHeaders;
 import io.processhub.internal.actuate.UnknownParameterAdvisor;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -133,8 +134,9 @@ public final class HubEndpointAutoConfiguration {
     @ConditionalOnAvailableEndpoint
     ProcessHubEndpoint processHubEndpoint(ObjectProvider<HubParts> hubs, ProcessHubEndpointProperties properties,
             ObjectProvider<SanitizingFunction> sanitizing, ApplicationEventPublisher publisher, MoveJournal moves,
-            Dashboard dashboard) {
-        return new ProcessHubEndpoint(hubs.orderedStream().map(OperatedHub::of).toList(), properties,
+            Dashboard dashboard, ObjectProvider<TlsStatus> tls) {
+        return new ProcessHubEndpoint(
+                hubs.orderedStream().map((hub) -> OperatedHub.of(hub, tls.getIfAvailable())).toList(), properties,
                 new Sanitizer(sanitizing.orderedStream().toList()), new AuditTrail(publisher), moves, dashboard);
     }
 

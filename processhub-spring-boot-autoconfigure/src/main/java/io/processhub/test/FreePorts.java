@@ -26,9 +26,16 @@ public final class FreePorts {
     private static final int BLOCK = 32;
 
     /**
-     * Sockets that reserve the allocated blocks until this JVM exits. Each is bound to
-     * the first port of a block without listening, because members bind the other ports
-     * only later.
+     * The number of blocks that one JVM keeps reserved. Without a limit, a large test
+     * suite would use up all blocks. An older block is allocated again only if its ports
+     * are free.
+     */
+    private static final int MAX_RESERVED = 64;
+
+    /**
+     * Sockets that reserve the most recently allocated blocks, oldest first. Each is
+     * bound to the first port of a block without listening, because members bind the
+     * other ports only later.
      */
     private static final Queue<Socket> TAKEN = new ConcurrentLinkedQueue<>();
 
@@ -62,6 +69,10 @@ public final class FreePorts {
                 new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
             }
             TAKEN.add(socket);
+            Socket oldest = (TAKEN.size() > MAX_RESERVED) ? TAKEN.poll() : null;
+            if (oldest != null) {
+                close(oldest);
+            }
             return true;
         }
         catch (IOException ex) {

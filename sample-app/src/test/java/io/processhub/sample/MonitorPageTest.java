@@ -2,9 +2,12 @@ package io.processhub.sample;
 
 import java.io.IOException;
 
+import io.processhub.ProcessHubTemplate;
 import io.processhub.browser.BrowserPage;
 import io.processhub.browser.Chromium;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.beans.factory.annotation.Autowired;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +18,7 @@ class MonitorPageTest extends OneMemberTest {
     }
 
     @Test
-    void monitorIsAddedPausedAndFoundInTheDashboard() throws Exception {
+    void monitorIsAddedPausedAndFoundInTheDashboard(@Autowired ProcessHubTemplate hub) throws Exception {
         try (Chromium browser = Chromium.start()) {
             BrowserPage page = browser.page();
             page.open(this.api.base() + "/");
@@ -28,6 +31,11 @@ class MonitorPageTest extends OneMemberTest {
             page.awaitText("#monitors li .what", "503 from " + this.target.url("/503"));
             page.screenshots("monitors");
             page.activate("Pause a new one");
+            page.awaitText("#monitors li .state", "paused");
+            page.activate("Resume a new one");
+            page.awaitText("#monitors li .state", "down");
+
+            hub.pause("a new one").join().orThrow();
             page.awaitText("#monitors li .state", "paused");
             page.activate("Resume a new one");
             page.awaitText("#monitors li .state", "down");

@@ -1,5 +1,7 @@
 package io.processhub.internal.actuate;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +12,8 @@ import io.processhub.MemberId;
 import io.processhub.Quorum;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.runtime.TlsStatus;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
@@ -31,6 +35,8 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings) implements OperationResponseBody {
 
     private static final int MAX_BLOCKED = 3;
+
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 
     /**
      * One member.
@@ -63,11 +69,11 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
-                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub));
+                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub, operated.tls()));
     }
 
-    private static List<Warning> warnings(LocalHub hub) {
-        List<Warning> warnings = new ArrayList<>();
+    private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
+        List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
         if (vitals.arbiterFailure() != null) {
             warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
@@ -88,6 +94,23 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         }
         hub.differingSettings()
             .forEach((setting) -> warnings.add(new Warning("Members have different settings", setting)));
+        return warnings;
+    }
+
+    private static List<Warning> tlsWarnings(TlsStatus tls) {
+        List<Warning> warnings = new ArrayList<>();
+        String blockedBy = tls.startBlockedBy();
+        if (blockedBy != null) {
+            warnings.add(new Warning("This member does not start the hub", "It waits because " + blockedBy + "."));
+        }
+        tls.mismatches()
+            .forEach(
+                    (peer, cause) -> warnings.add(new Warning("The TLS settings of " + peer + " do not match", cause)));
+        Instant expiry = tls.certificateExpiry();
+        if (expiry != null && expiry.isBefore(Instant.now().plus(EXPIRY_WARNING))) {
+            warnings.add(
+                    new Warning("This member's TLS certificate must be replaced", "It is valid until " + expiry + "."));
+        }
         return warnings;
     }
 

@@ -5,6 +5,8 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.TlsStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The views of one hub that the endpoint needs.
@@ -13,11 +15,13 @@ import io.processhub.internal.hub.LocalHub;
  * @param hub the hub's state on this member
  * @param operations the hub's application API
  * @param localHub the hub's internal API, for actions on a specific member
+ * @param tls the state of TLS between members, or {@code null} if it is unknown
  */
-public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations operations, LocalHub localHub) {
+public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations operations, LocalHub localHub,
+        @Nullable TlsStatus tls) {
 
-    public static OperatedHub of(HubParts parts) {
-        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub());
+    public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub(), tls);
     }
 
     public String id() {

@@ -79,7 +79,9 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
         if (this.state == null) {
             return null;
         }
-        String wanted = this.state.toUpperCase(Locale.ROOT);
+        // The manual and the dashboard call a child in the state FAILED "parked".
+        String wanted = this.state.equalsIgnoreCase("parked") ? Claim.State.FAILED.name()
+                : this.state.toUpperCase(Locale.ROOT);
         List<String> known = states();
         if (!known.contains(wanted)) {
             throw invalid("state", this.state, "one of " + known, Suggestion.didYouMean(this.state, known));

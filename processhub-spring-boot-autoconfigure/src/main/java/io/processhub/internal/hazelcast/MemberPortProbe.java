@@ -136,7 +136,7 @@ final class MemberPortProbe extends MembershipAdapter {
     private void warnOf(Address address, ProbeResult who) {
         if (who == Peer.STRANGER || isNoMember(probe(address, CONNECT_MILLIS, this.responseMillis))) {
             log.warn(
-                    "No member responds on port {} of {}. The port belongs to another program or to a paused member, or"
+                    "No member responds on port {} of {}. The port belongs to another program, to a paused member or to one that is waiting for matching TLS settings, or"
                             + " the machine is unreachable. Continuing without that address.",
                     address.getPort(), address.getHost());
         }

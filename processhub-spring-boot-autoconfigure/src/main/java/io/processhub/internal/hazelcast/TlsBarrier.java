@@ -64,6 +64,10 @@ public final class TlsBarrier {
                 log.info("The TLS settings no longer prevent this member from starting.");
             }
         }
+        catch (InterruptedException ex) {
+            log.info("The application is shutting down while it waits for matching TLS settings.");
+            throw ex;
+        }
         finally {
             this.tls.setHidden(false);
             this.tls.setStartBlockedBy(null);

@@ -77,7 +77,7 @@ class HangingChildClusterTest {
     }
 
     private static List<BlockedCode> blocked(ApplicationContext context) {
-        return HubOverview.of(OperatedHub.of(context.getBean(HubParts.class))).blocked();
+        return HubOverview.of(OperatedHub.of(context.getBean(HubParts.class), null)).blocked();
     }
 
     @Test

@@ -122,6 +122,8 @@ class HubOperationsClusterTest {
 
     @Test
     void parkedChildCanBeRestarted() {
+        await().untilAsserted(() -> assertThat(CLUSTER.readOnly().get(HUB + "/children?state=parked").text())
+            .contains("\"id\":\"parked\""));
         int before = restarts("parked");
         Response answer = CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"parked\"}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(202);

@@ -29,7 +29,8 @@ record MonitorReport(MonitorRow monitor, boolean answered, boolean paused, long 
         Double uptime = (history.calls() > 0) ? (double) history.up() / history.calls() : null;
         Double millis = results.isEmpty() ? null
                 : (double) results.stream().mapToLong(CallResult::millis).sum() / results.size();
-        return new MonitorReport(monitor, found != null, history.paused(), history.calls(), uptime, millis, results);
+        return new MonitorReport(monitor, found != null, history.paused() || monitor.state().equals(MonitorRow.PAUSED),
+                history.calls(), uptime, millis, results);
     }
 
     /**

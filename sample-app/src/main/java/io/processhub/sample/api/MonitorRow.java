@@ -17,7 +17,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param url the monitored URL
  * @param member the member that runs the monitor, or {@code null} if there is none
  * @param epoch the epoch of the monitor's claim
- * @param state the state of the claim, or {@code UNCLAIMED} if there is no active claim
+ * @param state the state of the claim, or {@code PAUSED} or {@code UNCLAIMED} if there is
+ * no active claim
  * @param incarnation the number of starts under this claim
  * @param error the reason for the last failure, or {@code null} if there was none
  * @param tags the tags by which the monitor can be looked up
@@ -25,6 +26,9 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record MonitorRow(String id, String url, @Nullable String member, long epoch, String state, int incarnation,
         @Nullable String error, Set<String> tags, List<String> standby) {
+
+    /** The state of a monitor whose child the hub has paused. */
+    static final String PAUSED = "PAUSED";
 
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -38,7 +42,8 @@ record MonitorRow(String id, String url, @Nullable String member, long epoch, St
             .toList();
         Claim claim = row.active().orElse(null);
         if (claim == null) {
-            return new MonitorRow(id, url, null, row.epoch(), "UNCLAIMED", 0, null, row.spec().tags(), standby);
+            return new MonitorRow(id, url, null, row.epoch(), row.isPaused() ? PAUSED : "UNCLAIMED", 0, null,
+                    row.spec().tags(), standby);
         }
         return new MonitorRow(id, url, claim.member().value(), claim.epoch(), claim.state().name(), claim.incarnation(),
                 claim.error(), row.spec().tags(), standby);

@@ -135,8 +135,17 @@ final class Monitors {
 
     /** Pause or resume a monitor, wherever it runs. */
     void pause(String id, boolean on) {
-        if (this.hub.find(checked(id)).filter(UptimeMonitor::isMonitor).isEmpty()) {
-            throw Problems.notFound("Monitor '" + id + "' does not exist");
+        ChildRecord row = this.hub.find(checked(id))
+            .filter(UptimeMonitor::isMonitor)
+            .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
+        if (row.isPaused()) {
+            // An operator has paused the whole child, which therefore accepts no calls.
+            if (on) {
+                return;
+            }
+            await(this.hub.resume(id)).errors().forEach((error) -> {
+                throw Problems.of(error);
+            });
         }
         Pausable monitor = this.hub.client(Pausable.class, id);
         try {

@@ -68,7 +68,7 @@ final class ClusterController {
             .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
         List<MemberView> members = this.hub.members().stream().map((member) -> view(member, counts)).toList();
         Quorum quorum = this.hub.quorum();
-        return new ClusterView(members, rows.size(), rows.stream().filter((row) -> row.claims().isEmpty()).count(),
+        return new ClusterView(members, rows.size(), rows.stream().filter(ChildRecord::isPending).count(),
                 this.hub.isLocked(), !quorum.held(), quorum.visible(), quorum.required());
     }
 

@@ -62,6 +62,8 @@ public final class ReloadableTlsContext implements Supplier<TlsContext> {
                             + " the CA that signs the members' certificates.",
                     ex);
         }
+        log.info("Member connections use mutual TLS with the SSL bundle '{}'. The certificate '{}' expires at {}.",
+                name, context.get().subject(), context.get().expiry());
         bundles.addBundleUpdateHandler(name, context::update);
         return context;
     }

@@ -176,7 +176,8 @@ public final class TlsContext {
     public static String describe(Exception failure) {
         String message = String.valueOf(failure.getMessage()).replaceFirst("^\\(\\w+\\) ", "");
         if (message.startsWith("PKIX path") || message.contains("No trusted certificate")) {
-            return "the certificate is not signed by a valid CA in the truststore (" + message + ")";
+            return "the presented certificate is not signed by a valid CA in this member's truststore (" + message
+                    + ")";
         }
         if (message.contains("CertificateVerify")) {
             return "the private key does not belong to the certificate (" + message + ")";

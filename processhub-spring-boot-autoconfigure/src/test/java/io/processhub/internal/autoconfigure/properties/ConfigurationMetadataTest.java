@@ -21,8 +21,8 @@ class ConfigurationMetadataTest {
             "processhub.primary", "management.endpoint.processhub.roles", "processhub.cluster.join.max-wait",
             "processhub.calls.max-queued-size", "processhub.calls.max-queued-size-per-child",
             "processhub.cluster.labels", "processhub.cluster.member-name", "processhub.cluster.secret",
-            "processhub.cluster.join.members", "processhub.cluster.join.kubernetes",
-            "processhub.partition-tolerance.static-quorum.quorum-size",
+            "processhub.cluster.join.members", "processhub.cluster.join.kubernetes", "processhub.cluster.ssl.bundle",
+            "processhub.cluster.ssl.allowed-names", "processhub.partition-tolerance.static-quorum.quorum-size",
             "processhub.partition-tolerance.dynamic-quorum.quorum-size");
 
     private final JsonNode metadata = read();

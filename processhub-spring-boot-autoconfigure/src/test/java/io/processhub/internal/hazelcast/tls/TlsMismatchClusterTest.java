@@ -7,8 +7,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.actuate.HubSummary;
+import io.processhub.internal.actuate.MoveJournal;
+import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +83,7 @@ class TlsMismatchClusterTest {
         Starting running = this.members.start(trusted("a"));
         Starting late = this.members.begin(foreign("b")).awaitBlocked();
         Starting correct = this.members.start(trusted("c"));
-        assertWaiting(late, running, output, "the certificate is not signed by a valid CA in the truststore");
+        assertWaiting(late, running, output, "the presented certificate is not signed by a valid CA");
         trusted("b");
         assertJoinsBeforeStarting(late, running, correct);
     }
@@ -151,6 +157,11 @@ class TlsMismatchClusterTest {
         assertThat(output)
             .containsOnlyOnce("the member at " + peer + " because the TLS settings do not match: " + cause)
             .containsOnlyOnce("This member runs no children and is not ready");
+        assertThat(HubSummary
+            .of(OperatedHub.of(late.bean(HubParts.class), late.bean(TlsStatus.class)),
+                    new MoveJournal(new MonotonicClock()).of("default"))
+            .warnings()).extracting(HubSummary.Warning::title)
+            .contains("This member does not start the hub", "The TLS settings of " + peer + " do not match");
         assertThat(running.health().getStatus()).isEqualTo(Status.UP);
     }
 

@@ -1,0 +1,16 @@
+package io.processhub.test;
+
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class FreePortsTest {
+
+    @Test
+    void largeTestSuiteDoesNotRunOutOfPorts() {
+        assertThat(IntStream.range(0, 1000).map((_) -> FreePorts.first(1)).toArray()).hasSize(1000);
+    }
+
+}
