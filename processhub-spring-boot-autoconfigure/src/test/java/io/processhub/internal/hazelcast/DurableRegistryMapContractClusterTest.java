@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +39,7 @@ class DurableRegistryMapContractClusterTest extends RegistryMapContract {
     private static Config store(Config config, DataSource database) {
         for (int i = 0; i < HUBS; i++) {
             HazelcastConfigs.store(config, "hub-" + i, new JdbcRegistryStore(database,
-                    new DurableTables(DurableTables.PREFIX), "hub-" + i, Set.of(), Duration.ofSeconds(30)));
+                    new DurableTables(DurableTables.PREFIX), "hub-" + i, Set.of(), TIMEOUT));
         }
         return config;
     }
@@ -48,7 +47,7 @@ class DurableRegistryMapContractClusterTest extends RegistryMapContract {
     @Override
     protected List<HazelcastRegistryMap> newMap() {
         String hubId = "hub-" + COUNT.getAndIncrement();
-        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId)).toList();
+        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT)).toList();
     }
 
 }

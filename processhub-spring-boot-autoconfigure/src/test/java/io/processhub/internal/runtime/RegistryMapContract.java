@@ -1,5 +1,6 @@
 package io.processhub.internal.runtime;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,6 +34,12 @@ public abstract class RegistryMapContract {
 
     protected static final Instant LONG_AGO = Instant.ofEpochMilli(1_000);
 
+    /**
+     * The timeout for maps and stores. It is far above the defaults, because the contract
+     * does not test speed and shares the processors with other tests.
+     */
+    protected static final Duration TIMEOUT = Duration.ofMinutes(2);
+
     private static final MemberId MEMBER = new MemberId("127.0.0.1:5701#a");
 
     private static final MemberId OTHER = new MemberId("127.0.0.1:5702#b");
@@ -43,7 +50,7 @@ public abstract class RegistryMapContract {
     protected abstract List<? extends RegistryMap> newMap() throws Exception;
 
     protected <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @BeforeEach

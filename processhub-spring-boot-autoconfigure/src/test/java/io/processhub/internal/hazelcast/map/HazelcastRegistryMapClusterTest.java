@@ -37,7 +37,7 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
     @Override
     protected List<HazelcastRegistryMap> newMap() {
         String hubId = UUID.randomUUID().toString();
-        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId)).toList();
+        return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT)).toList();
     }
 
     @RepeatedTest(2)
