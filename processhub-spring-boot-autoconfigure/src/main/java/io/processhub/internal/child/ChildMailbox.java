@@ -55,7 +55,7 @@ public final class ChildMailbox {
 
     private final CallQueue waiting;
 
-    private final Map<Thread, ChildThread> running = new HashMap<>();
+    private final Map<Thread, ChildThread> running = new HashMap<>(2);
 
     private final CallStartLatch startLatch = new CallStartLatch();
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
+import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +35,18 @@ public final class ExecutionState {
 
     }
 
+    /**
+     * A terminated thread that replaces the main thread once that has exited, so that the
+     * child does not retain it.
+     */
+    private static final Thread EXITED = Threads.virtual("processhub-exited").start(Thread::onSpinWait);
+
     private final LeaseDeadline lease;
 
     private volatile Thread thread;
 
     /**
-     * Starts a new main thread. Set only while the child has no main thread, see
+     * Creates a new main thread. Set only while the child has no main thread, see
      * {@link #detach}.
      */
     private @Nullable Supplier<Thread> reattach;
@@ -144,6 +151,14 @@ public final class ExecutionState {
         return end != null && System.nanoTime() - end >= 0;
     }
 
+    /**
+     * Return the main thread. If the child has no {@code run} method, it is alive only
+     * while the child starts or ends.
+     */
+    Thread thread() {
+        return this.thread;
+    }
+
     Phase phase() {
         return this.phase;
     }
@@ -180,7 +195,10 @@ public final class ExecutionState {
      * stay
      */
     synchronized boolean detach(Supplier<Thread> reattach) {
-        this.reattach = isRunning() ? reattach : null;
+        if (isRunning()) {
+            this.reattach = reattach;
+            this.thread = EXITED;
+        }
         return isRunning();
     }
 
@@ -190,6 +208,7 @@ public final class ExecutionState {
         if (start != null) {
             this.reattach = null;
             this.thread = start.get();
+            this.thread.start();
         }
         return start != null;
     }

@@ -63,12 +63,6 @@ final class Incarnation implements ChildInbox {
 
     private final Predicate<ChildKey> claimed;
 
-    /**
-     * The main thread. If the child has no {@code run} method, this thread is alive only
-     * while the child starts or ends.
-     */
-    private volatile Thread thread;
-
     private final ReplyGate gate;
 
     private final ChildThread main;
@@ -79,7 +73,7 @@ final class Incarnation implements ChildInbox {
 
     private final MigrationPause freezing;
 
-    private final RoleNotifier roles;
+    private volatile RoleNotifier roles;
 
     private final ActingClaim acting;
 
@@ -108,15 +102,15 @@ final class Incarnation implements ChildInbox {
         this.prewarmedBeans = prewarmedBeans;
         this.lifecycleNotifier = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
         this.main = new ChildThread(host.monitor(), key());
-        this.thread = threads(host.hubId() + "/" + LogText.inLine(key()) + "#" + number())
-            .newThread(() -> runMainThread(null));
-        this.executionState = new ExecutionState(host.lease(), this.thread, this::fenced);
+        String name = name();
+        this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
+                this::fenced);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
         this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed, this.main,
                 host.upgraded());
         this.gate = new ReplyGate(() -> claim().state().writes(), host.checkpoints().entities().clock());
         this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
-        this.roles = new RoleNotifier(key(), this.thread.getName(), host.redundancy()::signals);
+        this.roles = new RoleNotifier(key(), name, host.redundancy()::signals);
         this.roles.add(start.claim().role());
         this.mailbox = newMailbox();
     }
@@ -136,7 +130,7 @@ final class Incarnation implements ChildInbox {
      * {@code run} has initialized the child.
      */
     private void onContextUsed() {
-        if (Thread.currentThread() == this.thread) {
+        if (Thread.currentThread() == thread()) {
             this.mailbox.signalReady();
         }
     }
@@ -148,6 +142,14 @@ final class Incarnation implements ChildInbox {
     /** Return the sequence number of this incarnation under its claim. */
     int number() {
         return this.start.claim().incarnation();
+    }
+
+    private String name() {
+        return this.host.hubId() + "/" + LogText.inLine(key()) + "#" + number();
+    }
+
+    private Thread thread() {
+        return this.executionState.thread();
     }
 
     private long startEpoch() {
@@ -163,8 +165,7 @@ final class Incarnation implements ChildInbox {
     }
 
     private ChildMailbox newMailbox() {
-        return new ChildMailbox(this.main, threads(this.thread.getName() + "/call"), this.context::isActive,
-                this::fenced,
+        return new ChildMailbox(this.main, threads(name() + "/call"), this.context::isActive, this::fenced,
                 new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete),
                 this::returnCalls, (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
@@ -264,7 +265,7 @@ final class Incarnation implements ChildInbox {
     private void begin() {
         if (this.begun.compareAndSet(false, true)) {
             try {
-                this.thread.start();
+                thread().start();
             }
             catch (RuntimeException | Error ex) {
                 // Report the child as failed. The operating system may be unable to
@@ -285,7 +286,7 @@ final class Incarnation implements ChildInbox {
         // without handover transfers the claim before the stop, and that stop must remain
         // orderly.
         boolean held = this.claimed.test(key());
-        return new DeferredInterrupt(this.executionState, this.thread, this.context.spec().shutdown(),
+        return new DeferredInterrupt(this.executionState, thread(), this.context.spec().shutdown(),
                 () -> held && !this.claimed.test(key()));
     }
 
@@ -341,16 +342,16 @@ final class Incarnation implements ChildInbox {
 
     /** Apply an action to the main thread and to each thread that is executing a call. */
     void forEachThread(BiConsumer<ChildKey, Thread> action) {
-        action.accept(key(), this.thread);
+        action.accept(key(), thread());
         this.mailbox.forEachThread((calling) -> action.accept(key(), calling));
     }
 
     boolean isAlive() {
-        return this.thread.isAlive();
+        return thread().isAlive();
     }
 
     String stack() {
-        return stack(this.thread);
+        return stack(thread());
     }
 
     static String stack(Thread thread) {
@@ -391,10 +392,10 @@ final class Incarnation implements ChildInbox {
      * @return whether the child's thread is doing so
      */
     boolean endsIfExiting() {
-        boolean exiting = JvmExit.isCalledBy(this.thread);
+        boolean exiting = JvmExit.isCalledBy(thread());
         if (exiting) {
             this.executionState.cancelInterrupt();
-            Threads.virtual(this.thread.getName() + "/end").start(() -> {
+            Threads.virtual(name() + "/end").start(() -> {
                 try {
                     this.mailbox.end(this.context.spec().shutdown());
                     this.acting.end();
@@ -459,9 +460,7 @@ final class Incarnation implements ChildInbox {
     private Thread reattach(ChildTypes.Instance instance) {
         // Use a virtual thread even for a CPU-bound child, because starting one cannot
         // fail for lack of native threads.
-        this.thread = Threads.virtual(this.thread.getName()).newThread(() -> runMainThread(instance));
-        this.thread.start();
-        return this.thread;
+        return Threads.virtual(name()).newThread(() -> runMainThread(instance));
     }
 
     private void prepare(ChildTypes.Instance instance) throws Exception {
@@ -494,6 +493,9 @@ final class Incarnation implements ChildInbox {
                     aware.onRole(role);
                 }
             });
+        }
+        else {
+            this.roles = RoleNotifier.NONE;
         }
     }
 

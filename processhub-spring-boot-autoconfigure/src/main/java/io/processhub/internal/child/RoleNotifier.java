@@ -22,6 +22,9 @@ final class RoleNotifier {
 
     private static final Logger log = EscapingLogger.of(RoleNotifier.class);
 
+    /** The instance that all children share that do not implement {@link RoleAware}. */
+    static final RoleNotifier NONE = new RoleNotifier(ChildKey.of("none"), "none", (_) -> false);
+
     private final ChildKey key;
 
     private final Predicate<Role> roleFilter;

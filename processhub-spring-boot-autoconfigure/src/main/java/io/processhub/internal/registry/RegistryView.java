@@ -64,10 +64,19 @@ public final class RegistryView implements Hub.Registry {
         if (old != null && !newer.isNewerThan(old)) {
             return false;
         }
-        ChildRecord row = (old == null) ? newer : newer.withLaterSpecOf(old);
+        ChildRecord row = (old == null) ? newer : sharingSpec(newer.withLaterSpecOf(old), old.spec());
         this.rows.put(row.key(), row);
         account(old, row);
         return true;
+    }
+
+    /**
+     * Reuse the known spec if it is unchanged. The map's key and a running child keep
+     * referring to it, so a deserialized copy would double its memory.
+     */
+    private static ChildRecord sharingSpec(ChildRecord row, ChildSpec known) {
+        return (row.spec() == known || !row.spec().equals(known)) ? row : new ChildRecord(known, row.epoch(),
+                row.version(), row.claims(), row.startId(), row.removedAt(), row.revision());
     }
 
     /** Return the number of retained records of stopped children. */
