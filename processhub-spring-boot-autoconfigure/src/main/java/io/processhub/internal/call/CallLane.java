@@ -113,7 +113,12 @@ final class CallLane {
      * child.
      */
     synchronized boolean isReady(long now) {
-        return !this.waiting.isEmpty() && this.batchInFlight == 0 && now - this.notBefore >= 0;
+        return hasCallsToSend() && now - this.notBefore >= 0;
+    }
+
+    /** Return whether calls are queued and no batch awaits its acknowledgment. */
+    synchronized boolean hasCallsToSend() {
+        return !this.waiting.isEmpty() && this.batchInFlight == 0;
     }
 
     /** Return the child's claim according to the last redirect or registry lookup. */

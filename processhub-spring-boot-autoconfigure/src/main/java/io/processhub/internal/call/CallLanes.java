@@ -98,8 +98,12 @@ final class CallLanes implements CallReplies {
     }
 
     private void sendReady(ChildKey key, CallLane lane) {
-        while (lane.isReady(System.nanoTime())) {
-            step(key, lane, System.nanoTime());
+        while (lane.hasCallsToSend()) {
+            long now = System.nanoTime();
+            if (!lane.isReady(now)) {
+                return;
+            }
+            step(key, lane, now);
         }
     }
 

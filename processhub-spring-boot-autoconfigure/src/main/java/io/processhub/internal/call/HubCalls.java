@@ -120,7 +120,7 @@ public final class HubCalls implements ChildClient.Caller {
      * already scheduled. These checks run only while calls are pending.
      */
     private void scheduleSweep() {
-        if (!this.sweepScheduled.getAndSet(true)) {
+        if (!this.sweepScheduled.get() && !this.sweepScheduled.getAndSet(true)) {
             this.sweeper.schedule(this::runSweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
@@ -312,7 +312,7 @@ public final class HubCalls implements ChildClient.Caller {
                     : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context)))
                         .start(IdempotencyKey.of(method.id(), idempotencyKey));
             if (sending != null) {
-                result.whenComplete((_, failure) -> sending.ending().end(failure));
+                OutgoingCall.observe(result, sending.ending());
             }
             return result;
         }

@@ -45,7 +45,7 @@ public final class OutgoingCall {
 
     private Map<String, String> context;
 
-    private CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
+    private CompletableFuture<@Nullable Object> future = new ReplyFuture();
 
     /**
      * Create a call that has not been sent yet.
@@ -143,14 +143,30 @@ public final class OutgoingCall {
 
     public void complete(CallResult outcome) {
         runEndAction();
-        this.executor.execute(() -> {
+        Runnable completion = () -> {
             try {
                 this.future.complete(value(outcome));
             }
             catch (Throwable ex) {
                 this.future.completeExceptionally(ex);
             }
-        });
+        };
+        if (this.future instanceof ReplyFuture reply) {
+            reply.deliver(completion, this.executor);
+        }
+        else {
+            this.executor.execute(completion);
+        }
+    }
+
+    /** End the observation of a call when its future completes. */
+    public static void observe(CompletableFuture<@Nullable Object> future, ChildObserver.EndCallback ending) {
+        if (future instanceof ReplyFuture reply) {
+            reply.observe(ending::end);
+        }
+        else {
+            future.whenComplete((_, failure) -> ending.end(failure));
+        }
     }
 
     public void fail(Reason reason, String text) {

@@ -114,7 +114,10 @@ public final class VirtualThreadSchedulerTuner {
      * add carriers as long as the queued threads make progress.
      */
     static void recordProgress() {
-        progressed = true;
+        // Reading is cheaper than writing a field that all processors share.
+        if (!progressed) {
+            progressed = true;
+        }
     }
 
     /**
