@@ -16,6 +16,7 @@
     <jmh.version>1.37</jmh.version>
     <!-- The systems that ProcessHub is compared with. -->
     <pekko.version>1.7.0</pekko.version>
+    <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <ignite.version>2.18.0</ignite.version>
     <!-- The benchmark and its options; see ./run. -->
     <benchmarks.arguments>help</benchmarks.arguments>
@@ -37,6 +38,15 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
+    <!-- The store of durable entities. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
@@ -44,8 +54,28 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-sharding_2.13</artifactId>
+      <artifactId>pekko-cluster-sharding-typed_2.13</artifactId>
       <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_2.13</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_2.13</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_2.13</artifactId>
+      <version>${pekko.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-jdbc_2.13</artifactId>
+      <version>${pekko-jdbc.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ignite</groupId>

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.benchmarks.cluster.ClusterBenchmark;
+import io.processhub.benchmarks.cluster.Comparison;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
 import io.processhub.benchmarks.micro.MicroBenchmarks;
@@ -19,13 +20,17 @@ import io.processhub.benchmarks.simulation.SimulationBenchmark;
  */
 public final class Benchmarks {
 
-    private static final List<Kind> KINDS = List.of(
+    private static final List<Kind> KINDS = List.of(new Kind("peers", Comparison.PEERS, Comparison::peers),
+            new Kind("scale", Comparison.SCALE, Comparison::scale),
             new Kind("cluster", ClusterBenchmark.DEFAULTS, ClusterBenchmark::measure),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),
             new Kind("simulation", SimulationBenchmark.DEFAULTS, SimulationBenchmark::measure),
             new Kind("micro", MicroBenchmarks.DEFAULTS, MicroBenchmarks::measure));
+
+    /** The benchmarks that {@code all} omits, because they repeat {@code cluster}. */
+    private static final List<String> SELECTIONS = List.of("peers", "scale");
 
     private Benchmarks() {
     }
@@ -41,7 +46,9 @@ public final class Benchmarks {
 
     public static void main(String[] args) throws Exception {
         String chosen = (args.length == 0) ? "help" : args[0];
-        List<Kind> kinds = KINDS.stream().filter((kind) -> chosen.equals("all") || chosen.equals(kind.name())).toList();
+        List<Kind> kinds = KINDS.stream()
+            .filter((kind) -> chosen.equals(kind.name()) || chosen.equals("all") && !SELECTIONS.contains(kind.name()))
+            .toList();
         if (kinds.isEmpty()) {
             System.out.println("benchmarks/run [all | " + String.join(" | ", KINDS.stream().map(Kind::name).toList())
                     + "] [option=value …]");

@@ -44,23 +44,15 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Start members concurrently and return their startup times in microseconds. */
-    List<Long> add(int count) throws IOException {
+    List<Long> add(int count, String... more) throws IOException {
         List<MemberProcess> added = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            added.add(launch());
+            added.add(launch(more));
         }
         this.members.addAll(added);
         List<Long> micros = added.stream().map(MemberProcess::awaitReady).toList();
         awaitMembers();
         return micros;
-    }
-
-    /** Start a member with an additional argument. */
-    void add(String argument) throws IOException {
-        MemberProcess member = launch(argument);
-        this.members.add(member);
-        member.awaitReady();
-        awaitMembers();
     }
 
     /** Start a member without adding it to {@link #members()}. */

@@ -72,7 +72,7 @@ final class Changes {
      * Kill a member of an idle cluster with SIGKILL and wait until its children run
      * elsewhere.
      */
-    private void kill(int index, String when) {
+    void kill(int index, String when) {
         int children = this.samples.children();
         this.cluster.awaitIdle();
         MemberProcess victim = this.cluster.members().remove(index);

@@ -26,8 +26,9 @@ public final class ClusterBenchmark {
 
     /** The options and their defaults. */
     public static final Map<String, String> DEFAULTS = Map.of("children", "10000", "strategies",
-            "divergence,majority-quorum,hot-swap,handover,pekko,ignite", "only", String.join(",", Trial.PHASES), "heap",
-            "512m", "gc", "Serial", "warmups", "15", "repeats", "1", "per-call", "1000000");
+            "divergence,majority-quorum,hot-swap,handover,entities,pekko,pekko-jdbc,ignite", "only",
+            String.join(",", Trial.PHASES).replace(",crash", ""), "heap", "512m", "gc", "Serial", "warmups", "15",
+            "repeats", "1", "per-call", "1000000");
 
     private ClusterBenchmark() {
     }
@@ -38,6 +39,9 @@ public final class ClusterBenchmark {
         jvm.removeIf((flag) -> flag.startsWith("-Xm") || flag.startsWith("-XX:+Use"));
         jvm.add("-Xmx" + options.text("heap"));
         jvm.add("-XX:+Use" + options.text("gc") + "GC");
+        // Otherwise a full collection leaves some garbage, which would count as used
+        // heap.
+        jvm.add("-XX:MarkSweepDeadRatio=0");
         Settings settings = new Settings(options.list("only"), jvm, Path.of(options.text("out"), "logs"),
                 options.number("warmups"), options.number("repeats"), options.number("per-call"));
         for (int run = 0; run < options.number("runs"); run++) {

@@ -63,9 +63,10 @@ final class Starts {
      * warm-up is needed because stack frames are larger until the code is JIT-compiled.
      */
     void memory() throws IOException {
-        this.cluster.add("--processhub.cluster.weight=0.0001");
+        this.cluster.add(1, "--processhub.cluster.weight=0.0001");
         for (int i = 0; i < WARM_UP; i++) {
-            this.cluster.first().ask("start " + this.children + " " + this.children + " idle");
+            this.cluster.first()
+                .ask("start " + this.children + " " + this.children + " " + this.cluster.subject().child());
             this.cluster.first().ask("stop " + this.children + " " + this.children);
         }
         Summary.awaitRunning(this.cluster, 0);

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.processhub.benchmarks.member.MemberApplication;
 import io.processhub.benchmarks.peers.IgniteMember;
+import io.processhub.benchmarks.peers.PekkoDurableMember;
 import io.processhub.benchmarks.peers.PekkoMember;
 import org.h2.tools.Server;
 
@@ -27,9 +28,15 @@ import org.h2.tools.Server;
 record Subject(String name, Class<?> main, List<String> jvm, List<String> arguments, String child,
         List<String> phases) {
 
-    private static final List<String> OF_PEERS = List.of("start", "ask", "idle", "kill", "join", "freeze");
+    private static final List<String> OF_PEERS = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
 
     private static final String LIBRARY = "processhub-spring-boot-autoconfigure";
+
+    private static final String HUB_JARS = "hazelcast|spring-boot";
+
+    private static final String PEKKO_JARS = "pekko|scala|slick|jackson-[a-z0-9_.-]*-2\\.\\d+\\.\\d";
+
+    private static final String IGNITE_JARS = "ignite|cache-api";
 
     private static final String TOLERANCE = "--processhub.partition-tolerance.";
 
@@ -38,7 +45,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     /**
      * Return the subject with the given name: a partition tolerance strategy, {@code
      * patient} (a heartbeat timeout that tolerates long GC pauses), {@code tls},
-     * {@code hot-swap}, {@code handover} (hot swap with state), {@code pekko} or
+     * {@code hot-swap}, {@code handover} (hot swap with state), {@code threadless}
+     * (children without a thread), {@code entities}, {@code pekko}, {@code pekko-jdbc} or
      * {@code ignite}. A suffix, as in {@code divergence@38d1d94}, selects the library of
      * that commit.
      */
@@ -47,6 +55,11 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
         return switch (kind) {
             case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEERS);
             case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_PEERS);
+            case "pekko-jdbc" ->
+                new Subject(name, PekkoDurableMember.class, List.of(), List.of(), "wallet", List.of("writes"));
+            case "entities" -> hub(name, "wallet", List.of("writes"), TOLERANCE + "strategy=database",
+                    "--processhub.durability.store=jdbc", "--processhub.durability.initialize-schema=always");
+            case "threadless" -> hub(name, "threadless", Trial.USUAL);
             case "hot-swap" -> hub(name, "idle", List.of("join"), HOT);
             case "handover" ->
                 hub(name, "stateful", List.of("join", "sigterm"), HOT, "--processhub.migration.hot-swap.handover=true");
@@ -105,17 +118,19 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     }
 
     /**
-     * Return the members' class path, based on this JVM's. For a hub, it excludes Ignite,
-     * whose JCache provider Hazelcast would pick up, and uses the library that {@code
-     * benchmarks/run} has built if the name specifies a commit.
+     * Return the members' class path, based on this JVM's. It excludes the libraries of
+     * the other systems, which would slow down the startup. A hub uses the library that
+     * {@code benchmarks/run} has built if the name specifies a commit.
      */
     String classPath() {
         String ours = System.getProperty("java.class.path");
-        if (!isHub()) {
-            return ours;
-        }
+        String others = isHub() ? PEKKO_JARS + "|" + IGNITE_JARS : HUB_JARS + "|" + switch (kind(this.name)) {
+            case "ignite" -> PEKKO_JARS;
+            case "pekko" -> IGNITE_JARS + "|pekko-.*(typed|query|jackson|jdbc)";
+            default -> IGNITE_JARS;
+        };
         return Stream.of(withLibrary(ours).split(File.pathSeparator))
-            .filter((entry) -> !new File(entry).getName().matches("(ignite|cache-api)-.*\\.jar"))
+            .filter((entry) -> !new File(entry).getName().matches("(" + others + ").*\\.jar"))
             .collect(Collectors.joining(File.pathSeparator));
     }
 

@@ -2,6 +2,7 @@ package io.processhub.benchmarks.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,13 +12,14 @@ import io.processhub.benchmarks.report.Report;
 final class Trial {
 
     /** The phases for stateless children, in execution order. */
-    static final List<String> USUAL = List.of("memory", "start", "single", "ask", "idle", "kill", "join", "freeze");
+    static final List<String> USUAL = List.of("memory", "start", "single", "ask", "idle", "kill", "join", "crash",
+            "freeze");
 
     /** All phases. */
-    static final List<String> PHASES = Stream.concat(USUAL.stream(), Stream.of("sigterm")).toList();
+    static final List<String> PHASES = Stream.concat(USUAL.stream(), Stream.of("sigterm", "writes")).toList();
 
     /** The phases that need a dedicated cluster. */
-    private static final List<String> APART = List.of("memory", "sigterm");
+    private static final List<String> APART = List.of("memory", "sigterm", "writes");
 
     private final Settings settings;
 
@@ -51,6 +53,13 @@ final class Trial {
                 }
             });
         }
+        if (phases.contains("writes")) {
+            this.turns.take(() -> {
+                try (Postgres database = new Postgres(); BenchCluster cluster = cluster()) {
+                    new Writes(cluster, this.samples).measure(database);
+                }
+            });
+        }
         phases.removeAll(APART);
         if (!phases.isEmpty()) {
             execute(phases, run);
@@ -70,8 +79,7 @@ final class Trial {
 
     private void execute(List<String> phases, int run) throws IOException {
         try (BenchCluster cluster = cluster()) {
-            cluster.inTurn(() -> cluster.add(3)
-                .forEach((micros) -> this.samples.millis("member ready, three at once", micros)));
+            cluster.inTurn(() -> this.samples.millis("three members ready", Collections.max(cluster.add(3))));
             Starts starts = new Starts(cluster, this.samples);
             if (phases.contains("start")) {
                 starts.measure();
@@ -92,6 +100,7 @@ final class Trial {
             case "idle" -> cluster.inTurn(new Calls(cluster, this.samples)::measureIdle);
             case "kill" -> new Changes(cluster, this.samples).kills(run % 3);
             case "join" -> new Changes(cluster, this.samples).joinAndLeave();
+            case "crash" -> cluster.inTurn(() -> new Changes(cluster, this.samples).kill(run % 3, "last"));
             case "freeze" -> cluster.inTurn(new Freeze(cluster, this.samples)::measure);
             default -> {
             }

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * A closed-loop load generator: each caller waits for a response before its next call.
+ * The callers go through the children in order, from evenly spaced starting points.
  */
 public final class Callers {
 
@@ -51,7 +52,7 @@ public final class Callers {
         long end = System.nanoTime() + Duration.ofMillis(millis).toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Calls>> tasks = IntStream.range(0, callers)
-                .mapToObj((i) -> (Callable<Calls>) () -> callUntil(end, i))
+                .mapToObj((i) -> (Callable<Calls>) () -> callUntil(end, i * this.children.size() / callers))
                 .toList();
             List<Calls> all = new ArrayList<>();
             for (Future<Calls> calls : threads.invokeAll(tasks)) {

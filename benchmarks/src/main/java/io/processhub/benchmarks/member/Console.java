@@ -45,17 +45,23 @@ public final class Console {
     }
 
     /**
-     * Report that the member is ready, and execute commands until standard input closes.
+     * Like {@link #serve(Journal)}, and also measure calls on request.
      * @param call the function that calls a child
      */
     public void serve(Journal journal, Callers.Call call) throws IOException {
+        on("ask", (words) -> ask(journal, call, words)).serve(journal);
+    }
+
+    /**
+     * Report that the member is ready, and execute commands until standard input closes.
+     */
+    public void serve(Journal journal) throws IOException {
         on("summary", (_) -> journal.summary());
         on("changed", (_) -> journal.members());
         on("since", (words) -> journal.since(Long.parseLong(words.getFirst())));
         on("heap", (_) -> Heap.used());
         on("threads", (_) -> ManagementFactory.getThreadMXBean().getThreadCount());
         on("cpu", (_) -> Cpu.used());
-        on("ask", (words) -> ask(journal, call, words));
         this.responses.println("ready " + Journal.now());
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -5,6 +5,8 @@ import java.io.IOException;
 import javax.sql.DataSource;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.CallOptions;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 
@@ -15,7 +17,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** A ProcessHub member that is controlled through a {@link Console}. */
 @SpringBootApplication(proxyBeanMethods = false)
@@ -26,11 +27,13 @@ public class MemberApplication {
         return new Journal();
     }
 
-    /** The arbiter database for the {@code database} strategy. */
+    /** The database of the arbiter or of the durable entities. */
     @Bean
     @ConditionalOnProperty("benchmark.database")
     DataSource database(@Value("${benchmark.database}") String url) {
-        return new DriverManagerDataSource(url);
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        return pool;
     }
 
     @Bean
@@ -43,6 +46,8 @@ public class MemberApplication {
         ConfigurableApplicationContext context = SpringApplication.run(MemberApplication.class, args);
         ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
         new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
+        new Deposits((type, id) -> hub.entity(Wallet.class, id, CallOptions.defaults().withEntityType(type)))
+            .offer(console);
         console.on("leave", (_) -> Journal.now() + " " + closed(context))
             .serve(context.getBean(Journal.class), (child) -> hub.ask(child, "ping", String.class).join());
     }

@@ -72,7 +72,7 @@ public final class PekkoMember {
      * rebalancing algorithm and dead members removed after seven seconds. Nothing is
      * persisted to disk.
      */
-    private static Config settings(String cluster, int port, String number) {
+    static Config settings(String cluster, int port, String number) {
         String seeds = IntStream.range(port, port + SEEDS)
             .mapToObj((seed) -> "\"pekko://" + cluster + "@127.0.0.1:" + seed + "\"")
             .collect(Collectors.joining(", "));
@@ -96,7 +96,7 @@ public final class PekkoMember {
     }
 
     /** Wait until at least the given number of members is up. */
-    private static long awaitMembers(Cluster cluster, int count) {
+    static long awaitMembers(Cluster cluster, int count) {
         while (up(cluster) < count) {
             LockSupport.parkNanos(POLL_NANOS);
         }

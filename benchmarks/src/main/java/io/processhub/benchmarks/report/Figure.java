@@ -2,6 +2,9 @@ package io.processhub.benchmarks.report;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A measurement with its samples.
@@ -32,6 +35,27 @@ public record Figure(String table, String what, String subject, int children, St
 
     public double max() {
         return quantile(1);
+    }
+
+    /**
+     * Return the ratios of the samples that were taken in the same run, multiplied by a
+     * factor, or {@code null} if one figure lacks a run.
+     */
+    public @Nullable Figure dividedBy(Figure other, double factor) {
+        if (this.samples.size() != other.samples.size()) {
+            return null;
+        }
+        return new Figure(this.table, this.what, this.subject, this.children, "",
+                IntStream.range(0, this.samples.size())
+                    .mapToObj((run) -> factor * this.samples.get(run) / other.samples.get(run))
+                    .toList());
+    }
+
+    /** Return the median with its unit, and the range if there are several samples. */
+    public String text() {
+        String median = (Table.number(median()) + (this.unit.startsWith("/") ? "" : " ") + this.unit).strip();
+        return (this.samples.size() == 1) ? median
+                : median + " (" + Table.number(min()) + "–" + Table.number(max()) + ")";
     }
 
     private double quantile(double share) {

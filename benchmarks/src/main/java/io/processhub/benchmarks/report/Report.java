@@ -28,6 +28,8 @@ public final class Report {
 
     private final Map<Place, List<Double>> figures = new LinkedHashMap<>();
 
+    private final StringBuilder summary = new StringBuilder();
+
     private String table = "";
 
     private record Place(String table, String what, String subject, int children, String unit) {
@@ -76,13 +78,24 @@ public final class Report {
         this.loads.add(Machine.load());
     }
 
-    /** Write the Markdown and JSON files, replacing existing ones. */
-    public void write() throws IOException {
+    /** Add lines of Markdown to the end of the report. */
+    public void summarize(List<String> lines) {
+        this.summary.append('\n').append(String.join("\n", lines)).append('\n');
+    }
+
+    /** Return the measurements so far. */
+    public List<Figure> figures() {
         List<Figure> all = new ArrayList<>();
         this.figures.forEach((place, samples) -> all
             .add(new Figure(place.table(), place.what(), place.subject(), place.children(), place.unit(), samples)));
+        return all;
+    }
+
+    /** Write the Markdown and JSON files, replacing existing ones. */
+    public void write() throws IOException {
+        List<Figure> all = figures();
         Files.createDirectories(this.folder);
-        Files.writeString(this.folder.resolve("benchmarks.md"), markdown(all));
+        Files.writeString(this.folder.resolve("benchmarks.md"), markdown(all) + this.summary);
         Files.writeString(this.folder.resolve("benchmarks.json"),
                 JSON.writerWithDefaultPrettyPrinter().writeValueAsString(new Written(this.machine, this.loads, all)));
     }

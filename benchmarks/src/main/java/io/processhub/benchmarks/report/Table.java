@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,15 +69,9 @@ final class Table {
      */
     private String today(Figure earlier, @Nullable Figure today) {
         boolean arePairs = this.lines.keySet().stream().noneMatch((line) -> line.what().equals(Report.FAILED));
-        if (!arePairs || today == null || today == earlier || today.samples().size() != earlier.samples().size()
-                || earlier.min() <= 0) {
-            return "";
-        }
-        double[] ratios = IntStream.range(0, today.samples().size())
-            .mapToDouble((run) -> today.samples().get(run) / earlier.samples().get(run))
-            .toArray();
-        return ", current " + number(Figure.quantile(ratios, 0.5)) + " × (" + number(Figure.quantile(ratios, 0)) + " – "
-                + number(Figure.quantile(ratios, 1)) + ")";
+        Figure ratio = (arePairs && today != null && today != earlier && earlier.min() > 0)
+                ? today.dividedBy(earlier, 1) : null;
+        return (ratio != null) ? ", current " + ratio.text() : "";
     }
 
     /** Format a number with about three significant digits. */

@@ -1,0 +1,131 @@
+package io.processhub.benchmarks.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+import io.processhub.benchmarks.Options;
+import io.processhub.benchmarks.report.Figure;
+import io.processhub.benchmarks.report.Report;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Produces two summary tables from runs of the {@link ClusterBenchmark}: the comparison
+ * with Pekko and Ignite, and the comparison of two cluster sizes.
+ */
+public final class Comparison {
+
+    /** The options of {@link #peers} and their defaults. */
+    public static final Map<String, String> PEERS = defaults("runs", "3", "strategies",
+            "threadless,pekko,ignite,entities,pekko-jdbc");
+
+    /** The options of {@link #scale} and their defaults. */
+    public static final Map<String, String> SCALE = defaults("runs", "1", "strategies", "threadless,entities",
+            "children", "10000,100000", "heap", "2g");
+
+    private static final List<String> OURS = List.of("threadless", "entities");
+
+    private static final List<String> PEKKO = List.of("pekko", "pekko-jdbc");
+
+    private static final List<String> IGNITE = List.of("ignite");
+
+    private static final List<Row> ROWS = List.of(
+            new Row("Start all children in one call, on fresh JVMs", "start in one call, fresh JVMs", true),
+            new Row("`kill -9`, until all children run again", "kill -9 of one of three, last: all run again", true),
+            new Row("Join, until the last child has moved", "join of a fourth: last child moved", true),
+            new Row("Join, p99 pause of a moving child", "join of a fourth: pause of a child, p99", false),
+            new Row("Graceful leave, until the last child has moved", "graceful leave of the fourth: last child moved",
+                    true),
+            new Row("Remote call, one caller, p50", "ask remote, 1 caller, p50", false),
+            new Row("Remote calls, 64 callers", "ask remote, 64 callers", false),
+            new Row("Local calls, 64 callers", "ask local, 64 callers", false),
+            new Row("Heap per child, summed over all members", "heap per child, summed over all members", false),
+            new Row("Three members ready", "three members ready", false),
+            new Row("Confirmed writes on PostgreSQL, 64 callers", "confirmed writes, 64 callers", false),
+            new Row("First call to a passivated entity, p50", "first call to a passivated entity, p50", false));
+
+    /**
+     * A row of both tables.
+     *
+     * @param what the name of the measurement in the report
+     * @param total whether the measurement covers all children, so that it is expected to
+     * grow with their number
+     */
+    private record Row(String title, String what, boolean total) {
+
+        @Nullable Figure of(Report report, List<String> subjects, int children) {
+            return report.figures()
+                .stream()
+                .filter((figure) -> figure.what().equals(this.what) && subjects.contains(figure.subject())
+                        && figure.children() == children)
+                .findFirst()
+                .orElse(null);
+        }
+
+    }
+
+    private Comparison() {
+    }
+
+    private static Map<String, String> defaults(String... pairs) {
+        Map<String, String> defaults = new HashMap<>(ClusterBenchmark.DEFAULTS);
+        defaults.put("only", "start,ask,join,crash,writes");
+        defaults.put("warmups", "0");
+        for (int i = 0; i < pairs.length; i += 2) {
+            defaults.put(pairs[i], pairs[i + 1]);
+        }
+        return Map.copyOf(defaults);
+    }
+
+    /** Compare ProcessHub with Pekko and Ignite. */
+    public static void peers(Options options, Report report) throws IOException {
+        ClusterBenchmark.measure(options, report);
+        for (int children : options.numbers("children")) {
+            List<String> lines = new ArrayList<>(
+                    List.of("| Measurement | ProcessHub | Pekko | Ignite | Ratio to Pekko | Ratio to Ignite |",
+                            "|---|---:|---:|---:|---:|---:|"));
+            for (Row row : ROWS) {
+                Figure ours = row.of(report, OURS, children);
+                Figure pekko = row.of(report, PEKKO, children);
+                Figure ignite = row.of(report, IGNITE, children);
+                lines.add(line(row.title(), cell(ours), cell(pekko), cell(ignite), ratio(ours, pekko, 1),
+                        ratio(ours, ignite, 1)));
+            }
+            report.summarize(lines);
+        }
+    }
+
+    /** Compare the first and the last of the given numbers of children. */
+    public static void scale(Options options, Report report) throws IOException {
+        ClusterBenchmark.measure(options, report);
+        int few = options.numbers("children").getFirst();
+        int many = options.numbers("children").getLast();
+        List<String> lines = new ArrayList<>(
+                List.of(String.format(Locale.ROOT, "| Measurement | %,d children | %,d children | Ratio |", few, many),
+                        "|---|---:|---:|---:|"));
+        for (Row row : ROWS) {
+            Figure small = row.of(report, OURS, few);
+            Figure large = row.of(report, OURS, many);
+            lines.add(line(row.title(), cell(small), cell(large),
+                    row.total() ? ratio(large, small, (double) few / many) + " per child" : ratio(large, small, 1)));
+        }
+        report.summarize(lines);
+    }
+
+    private static String line(String... cells) {
+        return "| " + String.join(" | ", cells) + " |";
+    }
+
+    private static String cell(@Nullable Figure figure) {
+        return (figure != null) ? figure.text() : "–";
+    }
+
+    private static String ratio(@Nullable Figure one, @Nullable Figure other, double factor) {
+        Figure ratio = (one != null && other != null) ? one.dividedBy(other, factor) : null;
+        return cell(ratio);
+    }
+
+}

@@ -1,0 +1,72 @@
+package io.processhub.benchmarks.member;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The console commands that deposit into durable wallets. Only one member may run them,
+ * because they compare each balance with the number of acknowledged deposits.
+ */
+public final class Deposits {
+
+    /** The entity type of the wallets that stay active. */
+    public static final String ACTIVE = "active";
+
+    /** The entity type of the wallets that are passivated after {@link #IDLE_SECONDS}. */
+    public static final String PASSIVATING = "passivating";
+
+    /** The idle timeout of a {@link #PASSIVATING} wallet. */
+    public static final int IDLE_SECONDS = 2;
+
+    private final BiFunction<String, String, Wallet> wallets;
+
+    private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+
+    /** Create an instance that looks up wallets by entity type and ID. */
+    public Deposits(BiFunction<String, String, Wallet> wallets) {
+        this.wallets = wallets;
+    }
+
+    /**
+     * Register {@code deposit WALLETS CALLERS MILLIS} for the active wallets, and
+     * {@code deposit-once WALLETS} for the others.
+     */
+    public void offer(Console console) {
+        console
+            .on("deposit",
+                    (words) -> new Callers((id) -> deposit(ACTIVE, id), ids("a", words.getFirst()))
+                        .measure(Integer.parseInt(words.get(1)), Long.parseLong(words.get(2))))
+            .on("deposit-once", (words) -> depositOnce(ids("p", words.getFirst())));
+    }
+
+    private static List<String> ids(String prefix, String count) {
+        return IntStream.range(0, Integer.parseInt(count)).mapToObj((i) -> prefix + i).toList();
+    }
+
+    private void deposit(String type, String id) {
+        long before = this.acknowledged.getOrDefault(id, 0L);
+        long balance = this.wallets.apply(type, id).deposit(1);
+        if (balance <= before) {
+            throw new IllegalStateException(
+                    "Wallet " + id + " has a balance of " + balance + " after " + (before + 1) + " deposits");
+        }
+        this.acknowledged.merge(id, 1L, Long::sum);
+    }
+
+    /** Deposit into each wallet in turn, and return the median latency in nanoseconds. */
+    private long depositOnce(List<String> ids) {
+        long[] nanos = new long[ids.size()];
+        for (int i = 0; i < nanos.length; i++) {
+            long began = System.nanoTime();
+            deposit(PASSIVATING, ids.get(i));
+            nanos[i] = System.nanoTime() - began;
+        }
+        Arrays.sort(nanos);
+        return nanos[nanos.length / 2];
+    }
+
+}
