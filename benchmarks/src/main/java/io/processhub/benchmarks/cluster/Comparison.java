@@ -109,8 +109,8 @@ public final class Comparison {
         for (Row row : ROWS) {
             Figure small = row.of(report, OURS, few);
             Figure large = row.of(report, OURS, many);
-            lines.add(line(row.title(), cell(small), cell(large),
-                    row.total() ? ratio(large, small, (double) few / many) + " per child" : ratio(large, small, 1)));
+            lines.add(line(row.title(), cell(small), cell(large), (row.total() && small != null && large != null)
+                    ? ratio(large, small, (double) few / many) + " per child" : ratio(large, small, 1)));
         }
         report.summarize(lines);
     }

@@ -22,7 +22,7 @@ final class RoleNotifier {
 
     private static final Logger log = EscapingLogger.of(RoleNotifier.class);
 
-    /** The instance that all children share that do not implement {@link RoleAware}. */
+    /** A shared instance for children that do not implement {@link RoleAware}. */
     static final RoleNotifier NONE = new RoleNotifier(ChildKey.of("none"), "none", (_) -> false);
 
     private final ChildKey key;

@@ -57,7 +57,7 @@ abstract class JdbcEntityContract extends EntityStoreContract {
     }
 
     private EntityStore store(DurableTables tables, String hubId) {
-        return new JdbcEntityStore(this.database, tables, hubId, Duration.ofSeconds(30));
+        return new JdbcEntityStore(this.database, tables, hubId, Duration.ofMinutes(2));
     }
 
     @Override

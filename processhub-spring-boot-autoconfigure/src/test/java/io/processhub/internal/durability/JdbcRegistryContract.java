@@ -63,7 +63,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
     }
 
     private JdbcRegistryStore store(Set<ChildKey> kept) {
-        return new JdbcRegistryStore(this.database, TABLES, "hub", kept, Duration.ofSeconds(30));
+        return new JdbcRegistryStore(this.database, TABLES, "hub", kept, Duration.ofMinutes(2));
     }
 
     static ChildRecord row(String key, long epoch, long version, long startId, long removedAt) {
@@ -101,7 +101,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
     void hubsSharingTableAreIsolated() {
         write(row("a", 5, 1, 1, 0));
         JdbcRegistryStore other = new JdbcRegistryStore(this.database, TABLES, "other", Set.of(),
-                Duration.ofSeconds(30));
+                Duration.ofMinutes(2));
         assertThat(other.load(7)).isEmpty();
         other.save(7, List.of(row("a", 1, 1, 3, 77)), List.of());
         assertThat(this.store.stopped(List.of(ChildKey.of("a")))).isEmpty();
@@ -140,7 +140,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
         DurableTables tables = new DurableTables("hubs.PH_");
         tables.create(this.database);
         assertThat(new JdbcTemplate(this.database).queryForList("select * from hubs.PH_CHILD")).isEmpty();
-        JdbcRegistryStore other = new JdbcRegistryStore(this.database, tables, "hub", Set.of(), Duration.ofSeconds(30));
+        JdbcRegistryStore other = new JdbcRegistryStore(this.database, tables, "hub", Set.of(), Duration.ofMinutes(2));
         other.save(7, List.of(row("a", 1, 1, 3, 77)), List.of());
         assertThat(other.load(7)).hasSize(1);
         assertThat(this.store.load(7)).isEmpty();

@@ -41,12 +41,12 @@ abstract class JdbcStatesContract extends DurableStatesContract {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.create(this.database);
         new JdbcTemplate(this.database).update("delete from PROCESSHUB_STATE");
-        this.states = new JdbcStates(this.database, tables, "hub", Duration.ofSeconds(30));
+        this.states = new JdbcStates(this.database, tables, "hub", Duration.ofMinutes(2));
     }
 
     @Override
     protected DurableStates store() {
-        return new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "hub", Duration.ofSeconds(30));
+        return new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "hub", Duration.ofMinutes(2));
     }
 
     @Override
@@ -91,7 +91,7 @@ abstract class JdbcStatesContract extends DurableStatesContract {
     void hubsSharingTableAreIsolated() {
         save(state(1, 5, 3, (byte) 3));
         JdbcStates other = new JdbcStates(this.database, new DurableTables(DurableTables.PREFIX), "other",
-                Duration.ofSeconds(30));
+                Duration.ofMinutes(2));
         assertThat(other.load(KEY)).isNull();
         other.forget(List.of(KEY));
         assertThat(this.states.load(KEY)).isNotNull();

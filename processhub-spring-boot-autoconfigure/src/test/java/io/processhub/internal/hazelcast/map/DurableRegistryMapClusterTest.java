@@ -105,7 +105,7 @@ class DurableRegistryMapClusterTest {
     void start() {
         this.members = new HazelcastMembers(3, (config) -> HazelcastConfigs
             .store(config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"), "hub", this.store));
-        this.map = new HazelcastRegistryMap(this.members.get(0), "hub");
+        this.map = new HazelcastRegistryMap(this.members.get(0), "hub", Duration.ofSeconds(30));
     }
 
     @AfterEach
