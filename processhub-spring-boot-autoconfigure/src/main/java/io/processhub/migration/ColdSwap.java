@@ -29,7 +29,7 @@ public final class ColdSwap implements MigrationStrategy {
     /**
      * Create a strategy with the given limit.
      * @param maxConcurrentMoves the number of children that one member moves at a time, 1
-     * or more; raised to at least 256 while the member is leaving
+     * or more; raised to at least 1,024 while the member is leaving
      * @throws IllegalArgumentException if the limit is less than 1
      */
     public ColdSwap(int maxConcurrentMoves) {
@@ -39,7 +39,7 @@ public final class ColdSwap implements MigrationStrategy {
     /**
      * Create a strategy that may hand over the state of a child when it stops it.
      * @param maxConcurrentMoves the number of children that one member moves at a time, 1
-     * or more; raised to at least 256 while the member is leaving
+     * or more; raised to at least 1,024 (256 with handover) while the member is leaving
      * @param handsOver whether the state is handed over
      * @param maxDeferTime with handover, how long a child may defer its move
      * @throws IllegalArgumentException if the limit is less than 1, or {@code
@@ -75,7 +75,8 @@ public final class ColdSwap implements MigrationStrategy {
 
     @Override
     public int admitLeaving(int moving, int waiting) {
-        return MoveBatches.nextOfLeaving(this.maxConcurrentMoves, moving, waiting);
+        return this.handsOver ? MoveBatches.nextOfLeaving(this.maxConcurrentMoves, moving, waiting)
+                : MoveBatches.nextOfLeavingWithoutState(this.maxConcurrentMoves, moving, waiting);
     }
 
 }

@@ -13,6 +13,9 @@ public final class MoveBatches {
      */
     private static final int MIN_WHEN_LEAVING = 256;
 
+    /** The same minimum for moves that neither transfer state nor prepare a bean. */
+    private static final int MIN_WHEN_LEAVING_WITHOUT_STATE = 1024;
+
     /**
      * The next batch begins when the moves in flight drop to the maximum divided by this
      * number.
@@ -33,6 +36,11 @@ public final class MoveBatches {
     /** Return how many moves a leaving member should begin now. */
     public static int nextOfLeaving(int max, int moving, int waiting) {
         return next(Math.max(MIN_WHEN_LEAVING, max), moving, waiting);
+    }
+
+    /** Return how many cold swaps without handover a leaving member should begin now. */
+    public static int nextOfLeavingWithoutState(int max, int moving, int waiting) {
+        return next(Math.max(MIN_WHEN_LEAVING_WITHOUT_STATE, max), moving, waiting);
     }
 
 }

@@ -1,5 +1,7 @@
 package io.processhub.internal.migration;
 
+import java.time.Duration;
+
 import io.processhub.MigrationStrategy;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
@@ -31,10 +33,22 @@ class MigrationBatchSizeTest {
             600   | 200    | 1000    | 400  | 400
             """, delimiter = '|')
     void nextBatchStartsWhenMostOfThePreviousBatchHasArrived(int max, int moving, int waiting, int next, int leaving) {
-        assertNext(new ColdSwap(max), moving, waiting, next, leaving);
+        assertNext(new ColdSwap(max, true, Duration.ZERO), moving, waiting, next, leaving);
         HotSwap usual = new HotSwap(true);
         assertNext(new HotSwap(usual.retention(), true, usual.timeout(), usual.maxDeferTime(), max), moving, waiting,
                 next, leaving);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # max | moving | waiting | next | next of a member that leaves
+            12    | 0      | 5000    | 12   | 1024
+            12    | 342    | 5000    | 0    | 0
+            12    | 341    | 5000    | 0    | 683
+            2000  | 0      | 5000    | 2000 | 2000
+            """, delimiter = '|')
+    void leavingMemberMovesMoreChildrenAtOnceWithoutHandover(int max, int moving, int waiting, int next, int leaving) {
+        assertNext(new ColdSwap(max), moving, waiting, next, leaving);
     }
 
 }

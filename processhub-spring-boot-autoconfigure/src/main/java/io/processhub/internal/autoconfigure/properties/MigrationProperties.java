@@ -32,7 +32,8 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      * Options of the {@code cold-swap} strategy.
      *
      * @param maxConcurrentMoves Maximum number of children that move off one member at
-     * the same time. Raised to at least 256 while the member is leaving.
+     * the same time. Raised to at least 1,024 (256 with handover) while the member is
+     * leaving.
      * @param handover Whether a moving child hands its state over to the new instance.
      * The hot-swap options handover-data-wait, on-handover-failure and max-defer-time
      * then apply too.
