@@ -36,6 +36,7 @@ final class Starts {
     void measure() {
         long heap = heap().stream().mapToLong(Long::longValue).sum();
         this.cluster.inTurn(() -> start("fresh JVMs"));
+        this.cluster.awaitSettled(this.children);
         perChild("heap per child, summed over all members", heap().stream().mapToLong(Long::longValue).sum() - heap);
         this.cluster.all("threads")
             .forEach((threads) -> this.samples.add("platform threads per member", "", Integer.parseInt(threads)));

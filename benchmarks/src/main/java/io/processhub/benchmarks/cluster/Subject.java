@@ -28,7 +28,10 @@ import org.h2.tools.Server;
 record Subject(String name, Class<?> main, List<String> jvm, List<String> arguments, String child,
         List<String> phases) {
 
-    private static final List<String> OF_PEERS = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
+    private static final List<String> OF_PEKKO = List.of("start", "ask", "idle", "kill", "join", "crash", "freeze");
+
+    /** Ignite moves no running singleton service to a joining member. */
+    private static final List<String> OF_IGNITE = List.of("start", "ask", "idle", "kill", "crash", "freeze");
 
     private static final String LIBRARY = "processhub-spring-boot-autoconfigure";
 
@@ -53,8 +56,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     static Subject named(String name) {
         String kind = kind(name);
         return switch (kind) {
-            case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEERS);
-            case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_PEERS);
+            case "pekko" -> new Subject(name, PekkoMember.class, List.of(), List.of(), "idle", OF_PEKKO);
+            case "ignite" -> new Subject(name, IgniteMember.class, IgniteMember.JVM, List.of(), "idle", OF_IGNITE);
             case "pekko-jdbc" ->
                 new Subject(name, PekkoDurableMember.class, List.of(), List.of(), "wallet", List.of("writes"));
             case "entities" -> hub(name, "wallet", List.of("writes"), TOLERANCE + "strategy=database",

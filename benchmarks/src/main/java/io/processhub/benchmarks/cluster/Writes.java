@@ -10,12 +10,13 @@ import io.processhub.benchmarks.peers.PekkoDurableMember;
  */
 final class Writes {
 
-    private static final long WARM_UP_MILLIS = 22_000;
+    /** On two processors, JIT compilation raises the rate steeply for about this long. */
+    private static final long WARM_UP_MILLIS = 40_000;
 
-    private static final long MEASURED_MILLIS = 4_000;
+    private static final long MEASURED_MILLIS = 5_000;
 
     /** The number of passivated entities that one round calls. */
-    private static final int FIRST_CALLS = 1_000;
+    private static final int FIRST_CALLS = 300;
 
     private final BenchCluster cluster;
 
@@ -35,9 +36,11 @@ final class Writes {
             this.cluster.add(3, database.url());
         }
         int entities = Math.max(1, this.samples.children() / 10);
+        this.cluster.first().ask("activate " + entities + " 64");
         deposit(entities, WARM_UP_MILLIS);
         this.samples.add("confirmed writes, 64 callers", "/s", deposit(entities, MEASURED_MILLIS));
-        // Create the entities that are then passivated, which also warms up.
+        // The first round creates the entities, and the second one warms up.
+        firstCalls(entities);
         firstCalls(entities);
         this.samples.add("first call to a passivated entity, p50", "ms", firstCalls(entities) / 1e6);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
 /**
@@ -32,11 +33,12 @@ public final class Deposits {
     }
 
     /**
-     * Register {@code deposit WALLETS CALLERS MILLIS} for the active wallets, and
+     * Register {@code activate WALLETS CALLERS} and
+     * {@code deposit WALLETS CALLERS MILLIS} for the active wallets, and
      * {@code deposit-once WALLETS} for the others.
      */
     public void offer(Console console) {
-        console
+        console.on("activate", (words) -> activate(ids("a", words.getFirst()), Integer.parseInt(words.get(1))))
             .on("deposit",
                     (words) -> new Callers((id) -> deposit(ACTIVE, id), ids("a", words.getFirst()))
                         .measure(Integer.parseInt(words.get(1)), Long.parseLong(words.get(2))))
@@ -47,7 +49,12 @@ public final class Deposits {
         return IntStream.range(0, Integer.parseInt(count)).mapToObj((i) -> prefix + i).toList();
     }
 
-    private void deposit(String type, String id) {
+    /** Deposit into each wallet once, and return the sum of the balances. */
+    private long activate(List<String> ids, int callers) {
+        return ids.stream().gather(Gatherers.mapConcurrent(callers, (id) -> deposit(ACTIVE, id))).reduce(0L, Long::sum);
+    }
+
+    private long deposit(String type, String id) {
         long before = this.acknowledged.getOrDefault(id, 0L);
         long balance = this.wallets.apply(type, id).deposit(1);
         if (balance <= before) {
@@ -55,6 +62,7 @@ public final class Deposits {
                     "Wallet " + id + " has a balance of " + balance + " after " + (before + 1) + " deposits");
         }
         this.acknowledged.merge(id, 1L, Long::sum);
+        return balance;
     }
 
     /** Deposit into each wallet in turn, and return the median latency in nanoseconds. */

@@ -1,7 +1,9 @@
 package io.processhub.benchmarks.member;
 
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 
 /** Measures this JVM's heap usage. */
 final class Heap {
@@ -9,11 +11,18 @@ final class Heap {
     private Heap() {
     }
 
-    /** Return the bytes in use after a garbage collection. */
+    /**
+     * Return the bytes that survive a full garbage collection. The current usage would
+     * also include the allocation buffers that threads have reserved since then.
+     */
     static long used() {
-        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        memory.gc();
-        return memory.getHeapMemoryUsage().getUsed();
+        ManagementFactory.getMemoryMXBean().gc();
+        return ManagementFactory.getMemoryPoolMXBeans()
+            .stream()
+            .filter((pool) -> pool.getType() == MemoryType.HEAP)
+            .map(MemoryPoolMXBean::getCollectionUsage)
+            .mapToLong(MemoryUsage::getUsed)
+            .sum();
     }
 
 }
