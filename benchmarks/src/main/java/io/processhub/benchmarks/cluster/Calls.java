@@ -13,17 +13,17 @@ final class Calls {
     /**
      * Each measurement is sliced, so that alternating clusters see the same conditions.
      */
-    private static final int SLICES = 15;
+    private static final int SLICES = 10;
 
     private static final long SLICE_MILLIS = 200;
 
     /**
-     * Three JVMs on two processors need about twenty seconds to JIT-compile the code for
+     * Three JVMs on two processors need up to 35 seconds to JIT-compile the code for
      * remote calls.
      */
-    private static final long REMOTE_WARM_UP_MILLIS = 25_000;
+    private static final long REMOTE_WARM_UP_MILLIS = 40_000;
 
-    private static final long LOCAL_WARM_UP_MILLIS = 6_000;
+    private static final long LOCAL_WARM_UP_MILLIS = 7_000;
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
@@ -53,9 +53,9 @@ final class Calls {
      */
     private void measureWarm(String where, long millis) {
         this.cluster.inTurn(() -> {
-            call(where, 1, millis / 10);
+            call(where, 1, millis / 20);
             call(where, 64, millis);
-            call(where, 1, millis / 10);
+            call(where, 1, millis / 20);
         });
         for (int i = 0; i < this.cluster.settings().repeats(); i++) {
             measure(where, 1);
