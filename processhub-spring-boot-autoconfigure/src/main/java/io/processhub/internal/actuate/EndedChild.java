@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
+import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
     /**
      * Return the rejection of a request for a child that does not exist. It describes how
      * the child ended, if that is known.
+     * @throws HubNotRunningException if this member cannot know whether the child exists
      */
     public static RejectedRequestException notFound(OperatedHub hub, ChildKey key) {
         ChildEnding ending = lookUp(hub, key);
@@ -54,6 +56,10 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
     private static @Nullable ChildEnding lookUp(OperatedHub hub, ChildKey key) {
         try {
             return HubActions.await(hub.hub().ended(key)).orElse(null);
+        }
+        catch (HubNotRunningException ex) {
+            // The child may exist, although this member's view does not show it.
+            throw ex;
         }
         catch (ProcessHubException ex) {
             // The ending only adds detail, so the response stays 404 without it.

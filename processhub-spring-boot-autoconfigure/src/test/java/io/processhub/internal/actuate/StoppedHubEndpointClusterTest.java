@@ -1,0 +1,37 @@
+package io.processhub.internal.actuate;
+
+import java.util.List;
+
+import io.processhub.support.TestCluster;
+import io.processhub.support.WebMember;
+import io.processhub.support.WebMember.Response;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.support.ActuatorCluster.HUB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the endpoint of a member whose hub is not running. */
+class StoppedHubEndpointClusterTest {
+
+    @Test
+    void childIsNotReportedAsMissingWhileTheHubIsNotRunning() {
+        try (WebMember member = WebMember.start(new TestCluster(), "processhub.cluster.join.mode=single",
+                "management.endpoint.processhub.access=unrestricted")) {
+            assertThat(requestsForUnknownChild(member)).extracting(Response::status).containsOnly(404);
+            member.hub().stopHub().join();
+            assertThat(requestsForUnknownChild(member)).allSatisfy((response) -> {
+                assertThat(response.status()).as(response.text()).isEqualTo(503);
+                assertThat(response.detail()).contains("is not running on this member");
+            });
+        }
+    }
+
+    private static List<Response> requestsForUnknownChild(WebMember member) {
+        String child = "{\"id\": \"a\"}";
+        return List.of(member.get(HUB + "/child?id=a"), member.get(HUB + "/state?id=a"),
+                member.get(HUB + "/ended?id=a"), member.post(HUB + "/restart", child),
+                member.post(HUB + "/stop", child), member.post(HUB + "/pause", child),
+                member.post(HUB + "/pause", "{\"tag\": \"fx\"}"));
+    }
+
+}
