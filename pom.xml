@@ -46,6 +46,17 @@
     <!-- Error Prone takes two thirds of the compile time, so local builds only check main sources for errors and nullness. The
          "ci" profile also enables its warnings and checks the tests. -->
     <error-prone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(generated-sources|src/test)/.*</error-prone.scope>
+    <!-- All default Error Prone checks are enabled except these, which conflict with the project's conventions:
+         - ReferenceEquality: identity comparisons are intentional
+         - FutureReturnValueIgnored: fire-and-forget calls do not wait for a result
+         - ArrayRecordComponent: records that hold byte arrays are never compared
+         - EnumOrdinal: the wire format uses ordinals
+         - ImmutableEnumChecker: strategies and functions are not annotated as immutable
+         - JdkObsolete, NonApiType: SortedSet and LinkedHashMap document that the order matters
+         - StringSplitter: dropping trailing empty strings is intended
+         - MissingOverride: examples are kept as short as they appear in the documentation
+         - the last six concern style, which is left to the formatter -->
+    <error-prone.checks>-Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF</error-prone.checks>
     <!-- Makes -DskipTests skip the integration tests as well. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -223,17 +234,8 @@
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <!-- All default Error Prone checks are enabled except these, which conflict with the project's conventions:
-                   - ReferenceEquality: identity comparisons are intentional
-                   - FutureReturnValueIgnored: fire-and-forget calls do not wait for a result
-                   - ArrayRecordComponent: records that hold byte arrays are never compared
-                   - EnumOrdinal: the wire format uses ordinals
-                   - ImmutableEnumChecker: strategies and functions are not annotated as immutable
-                   - JdkObsolete, NonApiType: SortedSet and LinkedHashMap document that the order matters
-                   - StringSplitter: dropping trailing empty strings is intended
-                   - MissingOverride: examples are kept as short as they appear in the documentation
-                   - the last six concern style, which is left to the formatter -->
-              <arg>-Xplugin:ErrorProne -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF ${error-prone.scope} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <!-- This element has its own name so that the test compilation can replace it and inherit the others. -->
+              <errorProne>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.scope} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorProne>
               <!-- The compiler runs for only a minute, so C2 would cost more time than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
@@ -264,6 +266,17 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <!-- NullAway checks only main sources. -->
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs>
+                  <errorProne>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.scope} -Xep:NullAway:OFF</errorProne>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.springframework.boot</groupId>

@@ -148,7 +148,6 @@ public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Cou
     }
 
     /** Return {@code null}, as application code without null checks might. */
-    @SuppressWarnings("NullAway")
     private static Count nothing() {
         return null;
     }

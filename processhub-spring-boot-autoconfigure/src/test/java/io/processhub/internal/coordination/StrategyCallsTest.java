@@ -44,7 +44,6 @@ class StrategyCallsTest {
             .isInstanceOfSatisfying(Effect.LogFailure.class, (report) -> assertThat(report.what()).isEqualTo(what));
     }
 
-    @SuppressWarnings("NullAway")
     static Stream<DistributionStrategy> strategiesThatReturnNull() {
         return Stream.of((specs, members, copies) -> null,
                 (specs, members, copies) -> Collections.singletonMap(CHILD.key(), null),
@@ -71,7 +70,6 @@ class StrategyCallsTest {
     private static final class NullRecipient implements SynchronizationStrategy {
 
         @Override
-        @SuppressWarnings("NullAway")
         public List<Member> recipients(List<Member> others, long seed) {
             return Arrays.asList(others.getFirst(), null);
         }
