@@ -286,6 +286,9 @@ class SigtermJvmTest {
                     new JdbcTemplate(database).update("insert into note values ('waiting')");
                     WebApplication.this.drained.join();
                     response.getWriter().print(operate(hub, "web"));
+                    // Send the response now. A graceful shutdown waits for the servlet
+                    // to return, but not for Tomcat to flush its buffer afterward.
+                    response.getWriter().close();
                 }
 
             });

@@ -207,7 +207,7 @@ class SlowMovesTest {
     void drainDoesNotWaitForChildrenThatArrivedBeforeTheMapResponse() {
         CoordinatorHarness one = CoordinatorHarness.withB(new ColdSwap());
         one.nodes(A);
-        CoordinatorHarness.running(one, 600);
+        CoordinatorHarness.running(one, 2400);
         one.join(B);
         one.receive(new CoordinatorInput.Drain());
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
