@@ -65,6 +65,9 @@ public final class Benchmarks {
         }
         report.write();
         System.out.println(report.text());
+        if (report.figures().stream().anyMatch((figure) -> figure.what().equals(Report.FAILED))) {
+            throw new IllegalStateException("The report includes failed runs");
+        }
     }
 
     /** Return the given options, except those that apply only to other benchmarks. */

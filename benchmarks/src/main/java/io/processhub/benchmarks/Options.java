@@ -27,7 +27,7 @@ public final class Options {
         values.putAll(defaults);
         for (String arg : args) {
             String[] parts = arg.split("=", 2);
-            if (parts.length < 2 || values.put(parts[0], parts[1]) == null) {
+            if (parts.length < 2 || values.replace(parts[0], parts[1]) == null) {
                 throw new IllegalArgumentException(
                         "option: " + arg + " (expected: name=value with a name from " + values + ")");
             }

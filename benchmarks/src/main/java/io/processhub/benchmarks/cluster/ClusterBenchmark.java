@@ -35,6 +35,9 @@ public final class ClusterBenchmark {
 
     /** Run the benchmark, updating the report after each cluster. */
     public static void measure(Options options, Report report) throws IOException {
+        if (!Trial.PHASES.containsAll(options.list("only"))) {
+            throw new IllegalArgumentException("only: " + options.text("only") + " (expected: " + Trial.PHASES + ")");
+        }
         List<String> jvm = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
         jvm.removeIf((flag) -> flag.startsWith("-Xm") || flag.startsWith("-XX:+Use"));
         jvm.add("-Xmx" + options.text("heap"));
@@ -82,7 +85,7 @@ public final class ClusterBenchmark {
                         new Trial(report, settings, subject, children, turns).execute(run);
                     }
                     catch (IOException | RuntimeException ex) {
-                        System.out.println("FAILED: " + ex);
+                        System.out.println("FAILED: " + ex + "; see the logs in " + settings.logs().toAbsolutePath());
                         report.add(Report.FAILED, subject.name(), children, "", 1);
                     }
                 });

@@ -74,7 +74,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                     TOLERANCE + "majority-quorum.initial-cluster-size=3");
             case "database" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind,
                     "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
-            default -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
+            case "divergence", "dynamic-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
+            default -> throw new IllegalArgumentException(
+                    "strategies: " + name + " (expected: a name that docs/performance.md lists)");
         };
     }
 
