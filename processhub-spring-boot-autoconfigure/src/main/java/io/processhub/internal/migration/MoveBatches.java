@@ -13,7 +13,7 @@ public final class MoveBatches {
      */
     private static final int MIN_WHEN_LEAVING = 256;
 
-    /** The same minimum for moves that neither transfer state nor prepare a bean. */
+    /** The minimum for a leaving member under cold swap without handover. */
     private static final int MIN_WHEN_LEAVING_WITHOUT_STATE = 1024;
 
     /**

@@ -7,6 +7,9 @@ import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.boot.web.server.servlet.context.ServletWebServerInitializedEvent;
+import org.springframework.context.event.EventListener;
+
 import static io.processhub.support.ActuatorCluster.HUB;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,15 +18,20 @@ class StoppedHubEndpointClusterTest {
 
     @Test
     void childIsNotReportedAsMissingWhileTheHubIsNotRunning() {
-        try (WebMember member = WebMember.start(new TestCluster(), "processhub.cluster.join.mode=single",
-                "management.endpoint.processhub.access=unrestricted")) {
+        try (WebMember member = WebMember.startWith(EarlyRequests.class, new TestCluster(),
+                "processhub.cluster.join.mode=single", "management.endpoint.processhub.access=unrestricted")) {
+            assertUnavailable(member.context().getBean(EarlyRequests.class).responses);
             assertThat(requestsForUnknownChild(member)).extracting(Response::status).containsOnly(404);
             member.hub().stopHub().join();
-            assertThat(requestsForUnknownChild(member)).allSatisfy((response) -> {
-                assertThat(response.status()).as(response.text()).isEqualTo(503);
-                assertThat(response.detail()).contains("is not running on this member");
-            });
+            assertUnavailable(requestsForUnknownChild(member));
         }
+    }
+
+    private static void assertUnavailable(List<Response> responses) {
+        assertThat(responses).isNotEmpty().allSatisfy((response) -> {
+            assertThat(response.status()).as(response.text()).isEqualTo(503);
+            assertThat(response.detail()).contains("is not running on this member");
+        });
     }
 
     private static List<Response> requestsForUnknownChild(WebMember member) {
@@ -32,6 +40,19 @@ class StoppedHubEndpointClusterTest {
                 member.get(HUB + "/ended?id=a"), member.post(HUB + "/restart", child),
                 member.post(HUB + "/stop", child), member.post(HUB + "/pause", child),
                 member.post(HUB + "/pause", "{\"tag\": \"fx\"}"));
+    }
+
+    /** Sends requests as soon as the web server listens, before the hub starts. */
+    static class EarlyRequests {
+
+        private List<Response> responses = List.of();
+
+        @EventListener
+        void on(ServletWebServerInitializedEvent event) {
+            this.responses = requestsForUnknownChild(new WebMember(event.getApplicationContext(),
+                    "http://127.0.0.1:" + event.getWebServer().getPort() + "/actuator"));
+        }
+
     }
 
 }
