@@ -29,23 +29,21 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <spring-boot.version>4.1.2</spring-boot.version>
-    <spring-cloud.version>2025.1.2</spring-cloud.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
     <!-- The version that micrometer-tracing uses. -->
     <context-propagation.version>1.2.1</context-propagation.version>
     <!-- The version that the library is compiled against, and that applications without Boot's dependency management get.
-         Lowering it would prevent their new members from joining running clusters. The boot-hazelcast profile selects the version
-         that Boot manages. -->
+         Lowering it would prevent their new members from joining running clusters. The boot-4.1 profile selects the oldest
+         supported version. -->
     <hazelcast.version>5.7.0</hazelcast.version>
     <archunit.version>1.5.0</archunit.version>
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- Local builds format the sources. The "ci" profile only validates the formatting. -->
-    <format.goal>apply</format.goal>
-    <!-- Error Prone takes two thirds of the compile time, so local builds only check main sources for errors and nullness. The
-         "ci" profile also enables its warnings and checks the tests. -->
-    <error-prone.scope>-XepDisableAllWarnings -XepExcludedPaths:.*/(generated-sources|src/test)/.*</error-prone.scope>
+    <!-- spring-boot:run executes the lifecycle up to test-compile. Tests are compiled one phase later, so that running the sample
+         neither compiles them nor downloads the Kotlin compiler. -->
+    <processhub.tests.compile-phase>process-test-classes</processhub.tests.compile-phase>
     <!-- All default Error Prone checks are enabled except these, which conflict with the project's conventions:
          - ReferenceEquality: identity comparisons are intentional
          - FutureReturnValueIgnored: fire-and-forget calls do not wait for a result
@@ -56,13 +54,13 @@
          - StringSplitter: dropping trailing empty strings is intended
          - MissingOverride: examples are kept as short as they appear in the documentation
          - the last six concern style, which is left to the formatter -->
-    <error-prone.checks>-Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF</error-prone.checks>
+    <error-prone.checks>-XepExcludedPaths:.*/generated-sources/.* -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:StringSplitter:OFF -Xep:MissingOverride:OFF -Xep:OperatorPrecedence:OFF -Xep:UnnecessaryParentheses:OFF -Xep:CanonicalDuration:OFF -Xep:DoNotCallSuggester:OFF -Xep:ExposedPrivateType:OFF -Xep:EffectivelyPrivate:OFF</error-prone.checks>
+    <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</nullaway.checks>
     <!-- Makes -DskipTests skip the integration tests as well. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- Tests tagged "long" need too much time or too many processes for every build; .ci/long runs them. The fault suite, tagged
-         "root", changes the machine's network configuration; .ci/run installs its prerequisites and runs it. -->
-    <excludedGroups>long,root</excludedGroups>
+    <!-- CONTRIBUTING.md describes these tags. -->
+    <excludedGroups>extended,root,long</excludedGroups>
     <!-- Skipped in every module except the sample, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- Test output goes to target/*-reports/*-output.txt. Set to false to see it on the console. -->
@@ -86,7 +84,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Declared before Boot's BOM, which manages an older Hazelcast version. -->
+      <!-- Declared before Boot's BOM, so that upgrading Boot does not change the Hazelcast version. -->
       <dependency>
         <groupId>com.hazelcast</groupId>
         <artifactId>hazelcast</artifactId>
@@ -228,53 +226,26 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- The project does not use Java serialization, and dependencies may refer to annotations that are not on the
-                   class path. -->
-              <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <!-- This element has its own name so that the test compilation can replace it and inherit the others. -->
-              <errorProne>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.scope} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorProne>
               <!-- The compiler runs for only a minute, so C2 would cost more time than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
               <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
               <arg>-J-XX:+UseTransparentHugePages</arg>
               <arg>-J-Xlog:pagesize=off</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
-            <!-- NullAway checks only main sources. -->
+            <!-- Replaced because a default execution always runs first in its phase, and Kotlin must be compiled before Java. -->
             <execution>
               <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs>
-                  <errorProne>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.scope} -Xep:NullAway:OFF</errorProne>
-                </compilerArgs>
-              </configuration>
+              <phase>none</phase>
+            </execution>
+            <execution>
+              <id>tests</id>
+              <phase>${processhub.tests.compile-phase}</phase>
+              <goals>
+                <goal>testCompile</goal>
+              </goals>
             </execution>
           </executions>
         </plugin>
@@ -307,15 +278,6 @@
         <groupId>io.spring.javaformat</groupId>
         <artifactId>spring-javaformat-maven-plugin</artifactId>
         <version>0.0.48</version>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>${format.goal}</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <!-- Declared in the root project so that "spring-boot:run" resolves there. -->
       <plugin>
@@ -333,24 +295,196 @@
         <module>benchmarks</module>
       </modules>
     </profile>
+    <!-- The oldest supported Spring Boot, with the Hazelcast version that it manages. -->
     <profile>
-      <id>boot-hazelcast</id>
+      <id>boot-4.1</id>
       <properties>
+        <spring-boot.version>4.1.2</spring-boot.version>
+        <spring-cloud.version>2025.1.2</spring-cloud.version>
         <hazelcast.version>5.5.0</hazelcast.version>
       </properties>
     </profile>
+    <!-- A test that is selected by name runs even if it is tagged "extended". -->
     <profile>
-      <id>ci</id>
+      <id>selected-test</id>
       <activation>
         <property>
-          <name>env.CI</name>
+          <name>test</name>
         </property>
       </activation>
       <properties>
-        <format.goal>validate</format.goal>
-        <excludedGroups>long</excludedGroups>
-        <error-prone.scope>-XepExcludedPaths:.*/generated-sources/.*</error-prone.scope>
+        <excludedGroups>root,long</excludedGroups>
       </properties>
+    </profile>
+    <profile>
+      <id>selected-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>root,long</excludedGroups>
+      </properties>
+    </profile>
+    <!-- Adds static analysis, the extended tests and the short form of the fault suite. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+        <processhub.tests.compile-phase>test-compile</processhub.tests.compile-phase>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <!-- The project does not use Java serialization, and dependencies may refer to annotations that are not on the
+                       class path. -->
+                  <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${error-prone.checks} ${nullaway.checks}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>for-old-jvms</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${error-prone.checks} ${nullaway.checks}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>tests</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>io.spring.javaformat</groupId>
+            <artifactId>spring-javaformat-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>validate</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Maven downloads a plugin's dependencies even if the plugin then skips its work, so the compilers are unbound instead. -->
+    <profile>
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <processhub.tests.compile-phase>none</processhub.tests.compile-phase>
+      </properties>
+    </profile>
+    <!-- Adds Javadoc and a CycloneDX SBOM to the published modules. -Dgpg.skip=false also signs every file. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <gpg.skip>true</gpg.skip>
+        <deployAtEnd>true</deployAtEnd>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <doclint>none</doclint>
+              <excludePackageNames>io.processhub.internal:io.processhub.internal.*:io.processhub.hazelcast.map</excludePackageNames>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -252,6 +252,27 @@
 
   <build>
     <plugins>
+      <!-- Compiles a few Kotlin test classes. Declared first, because the Java tests use them. -->
+      <plugin>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-maven-plugin</artifactId>
+        <version>2.4.21</version>
+        <executions>
+          <execution>
+            <id>kotlin</id>
+            <phase>${processhub.tests.compile-phase}</phase>
+            <goals>
+              <goal>test-compile</goal>
+            </goals>
+            <configuration>
+              <sourceDirs>
+                <sourceDir>src/test/kotlin</sourceDir>
+              </sourceDirs>
+              <jvmTarget>${maven.compiler.release}</jvmTarget>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -295,27 +316,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Compiles a few Kotlin test classes before the Java tests. -->
-      <plugin>
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-maven-plugin</artifactId>
-        <version>2.3.21</version>
-        <executions>
-          <execution>
-            <id>kotlin</id>
-            <phase>process-test-sources</phase>
-            <goals>
-              <goal>test-compile</goal>
-            </goals>
-            <configuration>
-              <sourceDirs>
-                <sourceDir>src/test/kotlin</sourceDir>
-              </sourceDirs>
-              <jvmTarget>${maven.compiler.release}</jvmTarget>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -327,52 +327,15 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Built only for install and deploy, because tests need neither jar. Without explicit ordering, Maven would install
-           before building them. -->
+      <!-- Not limited to releases, so that IDEs show the documentation of a locally installed library. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.4.0</version>
         <executions>
           <execution>
-            <phase>install</phase>
             <goals>
               <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <doclint>none</doclint>
-          <excludePackageNames>io.processhub.internal:io.processhub.internal.*:io.processhub.hazelcast.map</excludePackageNames>
-          <quiet>true</quiet>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>install</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-install</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>install-all</id>
-            <phase>install</phase>
-            <goals>
-              <goal>install</goal>
             </goals>
           </execution>
         </executions>

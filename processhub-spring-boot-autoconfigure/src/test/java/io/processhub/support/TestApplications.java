@@ -24,7 +24,11 @@ import static org.awaitility.Awaitility.await;
 /** Runs Spring Boot applications in this JVM as the members of an isolated cluster. */
 public final class TestApplications implements AutoCloseable {
 
-    public static final Duration LONG = Duration.ofSeconds(60);
+    /**
+     * The timeout for everything that a test expects to happen, and the default of
+     * {@code await()}. It only ends a failing test, so it allows for a very busy machine.
+     */
+    public static final Duration LONG = Duration.ofMinutes(2);
 
     public final TestCluster cluster = new TestCluster();
 

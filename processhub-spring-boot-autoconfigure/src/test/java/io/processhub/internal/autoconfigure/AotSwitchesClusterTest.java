@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.FileSystemGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContextInitializer;
@@ -117,7 +117,7 @@ class AotSwitchesClusterTest {
     private static Class<?> process(String name, String... properties) throws Exception {
         Path output = directory.resolve(name);
         DefaultGenerationContext generation = new DefaultGenerationContext(
-                new ClassNameGenerator(ClassName.get(AotSwitchesClusterTest.class), name),
+                new NameGenerator(ClassName.get(AotSwitchesClusterTest.class), name),
                 new FileSystemGeneratedFiles((kind) -> output));
         ClassName initializer;
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {

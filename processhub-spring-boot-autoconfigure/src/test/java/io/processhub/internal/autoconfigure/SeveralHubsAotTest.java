@@ -4,10 +4,10 @@ import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.support.TwoHubsApplication;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.javapoet.ClassName;
@@ -30,7 +30,7 @@ class SeveralHubsAotTest {
             application.setEnvironment(environment);
             application.register(SeveralHubsAutoConfiguration.class);
             DefaultGenerationContext generation = new DefaultGenerationContext(
-                    new ClassNameGenerator(ClassName.get("io.processhub", "Generated")), files);
+                    new NameGenerator(ClassName.get("io.processhub", "Generated")), files);
             new ApplicationContextAotGenerator().processAheadOfTime(application, generation);
             generation.writeGeneratedContent();
             assertThat(application.getBeanDefinitionNames()).contains("prices", "games");
