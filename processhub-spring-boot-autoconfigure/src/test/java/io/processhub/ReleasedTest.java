@@ -1,5 +1,6 @@
 package io.processhub;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
@@ -70,27 +71,30 @@ class ReleasedTest {
                     .filter((line) -> known.add(normalize(line)))
                     .forEach(api::add);
             }
+            api.removeIf(ReleasedTest::isInternal);
             Files.write(LISTS.resolve("api.txt"), api);
             Set<String> uses = new TreeSet<>(Files.readAllLines(LISTS.resolve("uses.txt")));
             publicClasses().forEach((type) -> uses.addAll(uses(type)));
+            uses.removeIf(ReleasedTest::isInternal);
             Files.write(LISTS.resolve("uses.txt"), uses);
             Files.write(LISTS.resolve("properties.txt"), new TreeSet<>(settings()));
         }
     }
 
-    /**
-     * Return the API classes: the public classes of {@code io.processhub} and {@code
-     * io.processhub.test}, and all classes that are already listed.
-     */
+    /** Return whether a line mentions an internal class, which may change at any time. */
+    private static boolean isInternal(String line) {
+        return line.contains(".internal.");
+    }
+
+    /** Return all public classes outside the {@code internal} packages. */
     private static Set<Class<?>> publicClasses() throws IOException {
         Set<Class<?>> types = new LinkedHashSet<>();
-        releasedClasses().forEach((name) -> types.add(type(name)));
-        for (String name : List.of("io.processhub.", "io.processhub.test.")) {
-            try (Stream<Path> files = Files.list(Path.of("src/main/java", name.replace('.', '/')))) {
-                files.map((file) -> file.getFileName().toString())
-                    .filter((file) -> file.endsWith(".java") && !file.equals("package-info.java"))
-                    .forEach((file) -> addPublic(type(name + file.replace(".java", "")), types));
-            }
+        Path sources = Path.of("src/main/java");
+        try (Stream<Path> files = Files.walk(sources)) {
+            files.map((file) -> sources.relativize(file).toString().replace(File.separatorChar, '.'))
+                .filter((file) -> file.endsWith(".java") && !file.endsWith("-info.java")
+                        && !file.contains(".internal."))
+                .forEach((file) -> addPublic(type(file.replaceFirst("\\.java$", "")), types));
         }
         return types;
     }
@@ -104,7 +108,10 @@ class ReleasedTest {
 
     @Test
     void releasedClassesAndMembersStillExist() throws IOException {
-        assertThat(currentMembers(releasedClasses())).containsAll(releasedMembers());
+        assertThat(publicClasses()).extracting(Class::getName).containsAll(releasedClasses());
+        Set<String> removed = new TreeSet<>(releasedMembers());
+        removed.removeAll(currentMembers(releasedClasses()));
+        assertThat(removed).as("released members that no longer exist").isEmpty();
     }
 
     private static Set<String> currentMembers(List<String> classes) {
@@ -118,11 +125,12 @@ class ReleasedTest {
 
     /** The lists that were published with a release have no {@code throws} clauses. */
     @ParameterizedTest
-    @ValueSource(strings = { "38d1d94", "244d26c" })
+    @ValueSource(strings = { "38d1d94", "244d26c", "932fd9df" })
     void everythingListedForEachReleaseStillExists(String release) throws IOException {
         Map<Boolean, List<String>> lines = Files.readAllLines(LISTS.resolve("api-" + release + ".txt"))
             .stream()
             .collect(Collectors.partitioningBy((line) -> line.contains(" :: ")));
+        assertThat(lines.get(false)).as("classes that api.txt must also list").isSubsetOf(releasedClasses());
         List<String> current = currentMembers(Objects.requireNonNull(lines.get(false))).stream()
             .map((member) -> member.replaceFirst(" throws .*", ""))
             .toList();
