@@ -123,7 +123,7 @@ class DeploymentTest {
                 .allSatisfy((path) -> assertThat(status(management + path, null)).as(path).isEqualTo(200));
             assertThat(status(management + "/actuator/processhub/default/reset-cluster-size", "{\"members\": 1}"))
                 .isEqualTo(202);
-            await().atMost(Duration.ofSeconds(30)).until(() -> status(ready, null) == 200);
+            await().until(() -> status(ready, null) == 200);
             assertThat(status(requests + "/actuator/processhub", null)).isEqualTo(404);
         }
     }

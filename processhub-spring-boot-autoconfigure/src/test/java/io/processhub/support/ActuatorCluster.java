@@ -46,7 +46,7 @@ public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallbac
         // restart count.
         specs.add(ChildSpec.of("parked", "doomed", null).requireLabel("parks", "here"));
         readOnly().hub().startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60))).join().orThrow();
-        this.members.forEach((member) -> await().atMost(Duration.ofSeconds(40))
+        this.members.forEach((member) -> await().atMost(TestApplications.LONG)
             .until(() -> member.hub().members().size() == 3 && member.hub().children().size() == CHILDREN
                     && stateOf(member, "parked") == Claim.State.FAILED));
     }

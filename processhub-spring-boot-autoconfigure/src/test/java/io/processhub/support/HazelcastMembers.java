@@ -3,7 +3,6 @@ package io.processhub.support;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +83,7 @@ public final class HazelcastMembers implements AutoCloseable {
 
     /** Wait until all running members have joined and all partitions are backed up. */
     public void awaitSafe() {
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().atMost(TestApplications.LONG).until(() -> {
             List<HazelcastInstance> running = this.started.stream()
                 .filter((member) -> member.getLifecycleService().isRunning())
                 .toList();

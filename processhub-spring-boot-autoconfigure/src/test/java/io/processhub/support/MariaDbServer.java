@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 import javax.sql.DataSource;
 
@@ -53,7 +52,7 @@ public final class MariaDbServer implements AutoCloseable {
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestApplications.LONG)
             .ignoreExceptions()
             .until(() -> new JdbcTemplate(database("mariadb", "")).queryForList("select 1").size() == 1);
         new JdbcTemplate(database("mariadb", "")).execute("create database hub");

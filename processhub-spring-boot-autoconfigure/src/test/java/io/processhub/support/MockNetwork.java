@@ -1,7 +1,5 @@
 package io.processhub.support;
 
-import java.time.Duration;
-
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.test.HazelcastTestSupport;
@@ -19,8 +17,6 @@ import static org.awaitility.Awaitility.await;
  * terminates them after each test.
  */
 public final class MockNetwork implements AfterEachCallback {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final TestHazelcastInstanceFactory factory;
 
@@ -48,13 +44,13 @@ public final class MockNetwork implements AfterEachCallback {
     /** Disconnect the two members of a cluster and wait until each is alone. */
     public void split(HazelcastInstance one, HazelcastInstance other) {
         disconnect(one, other);
-        await().atMost(SOON).until(() -> size(one) == 1 && size(other) == 1);
+        await().atMost(TestApplications.LONG).until(() -> size(one) == 1 && size(other) == 1);
     }
 
     /** Reconnect two members and wait until they form one cluster. */
     public void merge(HazelcastInstance one, HazelcastInstance other) {
         reconnect(one, other);
-        await().atMost(SOON).until(() -> size(one) == 2 && size(other) == 2);
+        await().atMost(TestApplications.LONG).until(() -> size(one) == 2 && size(other) == 2);
     }
 
     private static int size(HazelcastInstance member) {

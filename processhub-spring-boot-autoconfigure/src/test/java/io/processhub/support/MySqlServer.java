@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -57,9 +56,7 @@ public final class MySqlServer implements AutoCloseable {
             throw new UncheckedIOException(ex);
         }
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url(""), "root", ""));
-        await().atMost(Duration.ofSeconds(60))
-            .ignoreExceptions()
-            .until(() -> jdbc.queryForList("select 1").size() == 1);
+        await().atMost(TestApplications.LONG).ignoreExceptions().until(() -> jdbc.queryForList("select 1").size() == 1);
         jdbc.execute("create database hub");
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 import javax.sql.DataSource;
 
@@ -97,7 +96,7 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private void awaitReady() {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestApplications.LONG)
             .ignoreExceptions()
             .until(() -> new JdbcTemplate(database()).queryForList("select 1").size() == 1);
     }

@@ -293,7 +293,7 @@ public class TestHubs implements AutoCloseable {
     }
 
     public void awaitMembers(int count) {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestApplications.LONG)
             .until(() -> this.members.stream().allMatch((member) -> member.hub.members().size() == count));
     }
 
@@ -308,7 +308,7 @@ public class TestHubs implements AutoCloseable {
 
     /** Wait until the maps' backups are complete, so that a kill loses no data. */
     public void awaitBackups() {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(TestApplications.LONG)
             .until(() -> HazelcastBackups.areComplete(this.members.getFirst().instance));
     }
 

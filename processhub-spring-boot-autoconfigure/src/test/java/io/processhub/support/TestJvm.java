@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts separate JVMs with the test class path. */
 public final class TestJvm {
@@ -40,7 +41,11 @@ public final class TestJvm {
         }
         command.addAll(options);
         List<String> path = new ArrayList<>(classPath.stream().map(Path::toString).toList());
-        path.add(System.getProperty("java.class.path"));
+        // No member JVM uses Kotlin, and loading it would delay the first call by
+        // seconds.
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter((entry) -> !new File(entry).getName().contains("kotlin"))
+            .forEach(path::add);
         command.addAll(List.of("-cp", String.join(File.pathSeparator, path), main.getName()));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,7 @@ class ColocatedApplicationsJvmTest {
     }
 
     private static void awaitLine(Path log, String text) {
-        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertThat(log).content().contains(text));
+        await().atMost(TestApplications.LONG).untilAsserted(() -> assertThat(log).content().contains(text));
     }
 
     private static Stream<String> warnings(Path log) throws IOException {

@@ -16,6 +16,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.support.SleepingChild;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -125,7 +126,7 @@ class IsolationByDefaultJvmTest {
     void contextsWithSameExplicitClusterNameJoin() {
         ProcessHubTemplate one = hub(WithClusterName.class);
         ProcessHubTemplate other = hub(WithSameClusterName.class);
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(TestApplications.LONG)
             .untilAsserted(() -> assertThat(List.of(one.members().size(), other.members().size())).containsOnly(2));
     }
 

@@ -1,7 +1,6 @@
 package io.processhub.test;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -89,7 +88,7 @@ class SharedDatabaseClusterTest {
         TestContext test = new TestContextManager(ApplicationTestClass.class).getTestContext();
         try {
             ProcessHubTemplate hub = test.getApplicationContext().getBean(ProcessHubTemplate.class);
-            await().atMost(Duration.ofSeconds(30)).until(() -> hub.quorum().held());
+            await().until(() -> hub.quorum().held());
             assertThat(hub.children()).isEmpty();
             hub.start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
             hub.stop("live").join().orThrow();

@@ -1,7 +1,6 @@
 package io.processhub.versions;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -50,8 +49,7 @@ class NextVersionClusterTest {
                 .newInstance((Object) this.properties);
             try (AutoCloseable _ = (AutoCloseable) next) {
                 assertThat(next.apply("start new-")).isEqualTo("started");
-                await().atMost(Duration.ofSeconds(60))
-                    .until(() -> !old.apply("local").equals("0") && !next.apply("local").equals("0"));
+                await().until(() -> !old.apply("local").equals("0") && !next.apply("local").equals("0"));
                 assertThat(next.apply("send News")).isEqualTo("sent");
                 assertThat(CHILDREN).allSatisfy((child) -> {
                     assertThat(old.apply("count " + child)).isEqualTo("1");
@@ -59,13 +57,12 @@ class NextVersionClusterTest {
                 });
                 // Both members own registry records once Hazelcast has migrated its
                 // partitions, but only the newer member knows the command.
-                await().atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(
-                            CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct())
-                        .hasSize(2)
-                        .anySatisfy((answer) -> assertThat(answer).isEmpty())
-                        .anySatisfy((answer) -> assertThat(answer)
-                            .containsPattern("RegistryCommand: type ID \\d+ is unknown to this version")));
+                await().untilAsserted(() -> assertThat(
+                        CHILDREN.stream().map((child) -> next.apply("command Mark " + child)).distinct())
+                    .hasSize(2)
+                    .anySatisfy((answer) -> assertThat(answer).isEmpty())
+                    .anySatisfy((answer) -> assertThat(answer)
+                        .containsPattern("RegistryCommand: type ID \\d+ is unknown to this version")));
             }
             assertThat(CHILDREN).allSatisfy((child) -> assertThat(old.apply("count " + child)).isEqualTo("3"));
         }

@@ -25,6 +25,7 @@ import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.child.BlockedCode;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -95,7 +96,7 @@ class HangingChildClusterTest {
             assertThat(call).isNotDone();
 
             this.server.release();
-            assertThat(call).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(call).succeedsWithin(TestApplications.LONG);
             await().until(() -> blocked(context).isEmpty());
         });
     }
@@ -135,7 +136,7 @@ class HangingChildClusterTest {
             ProcessHubTemplate hub = start(context, "client", "", "a");
             hub.ask("a", "hang", String.class, HOUR);
             WeakReference<String> message = sendLargeMessage(hub);
-            await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(500)).until(() -> {
+            await().pollInterval(Duration.ofMillis(500)).until(() -> {
                 System.gc();
                 return message.refersTo(null);
             });

@@ -198,22 +198,20 @@ class HubEndpointClusterTest {
             .start(ChildSpec.of("stubborn", "stubborn", null).shutdown(Duration.ofMillis(50)))
             .join()
             .orThrow();
-        await().atMost(Duration.ofSeconds(30)).until(() -> WebMember.Stubborn.RUNNING.contains("stubborn"));
+        await().until(() -> WebMember.Stubborn.RUNNING.contains("stubborn"));
         var stop = CLUSTER.readOnly().hub().stop("stubborn");
-        await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(CLUSTER.members()).anySatisfy((member) -> {
-                assertThat(health(member).at("/details/stuck/count").asInt()).isEqualTo(1);
-                assertThat(health(member).path("status").asString()).isEqualTo("UP");
-            }));
+        await().untilAsserted(() -> assertThat(CLUSTER.members()).anySatisfy((member) -> {
+            assertThat(health(member).at("/details/stuck/count").asInt()).isEqualTo(1);
+            assertThat(health(member).path("status").asString()).isEqualTo("UP");
+        }));
         await().untilAsserted(
                 () -> assertThat(CLUSTER.members()).allSatisfy(HubEndpointClusterTest::assertStuckChildIsShown));
         WebMember.Stubborn.MAY_END.add("stubborn");
         stop.join();
         await().untilAsserted(() -> assertThat(CLUSTER.members())
             .allSatisfy((member) -> assertThat(member.get(HUB + "/child?id=stubborn").status()).isEqualTo(404)));
-        await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(CLUSTER.members())
-                .allSatisfy((member) -> assertThat(health(member).at("/details/stuck").isMissingNode()).isTrue()));
+        await().untilAsserted(() -> assertThat(CLUSTER.members())
+            .allSatisfy((member) -> assertThat(health(member).at("/details/stuck").isMissingNode()).isTrue()));
     }
 
     private static void assertStuckChildIsShown(WebMember member) {

@@ -1,6 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
@@ -156,7 +155,7 @@ class HubHealthClusterTest {
     void hubWithQuorumIsUpAndReportsVisibleMembers() {
         withQuorumOfTwo().run((first) -> withQuorumOfTwo().run((second) -> withQuorumOfTwo().run((third) -> {
             HubHealthIndicator indicator = indicator(first);
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 Health health = indicator.health();
                 assertThat(health.getStatus()).isEqualTo(Status.UP);
                 assertThat(health.getDetails()).containsEntry("visible", 3).containsEntry("required", 2).hasSize(2);

@@ -1,6 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -127,7 +126,7 @@ class HubOperationsClusterTest {
         int before = restarts("parked");
         Response answer = CLUSTER.writable().post(HUB + "/restart", "{\"id\":\"parked\"}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(202);
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(restarts("parked")).isEqualTo(before + 2);
             assertThat(stateOf(CLUSTER.readOnly(), "parked")).isEqualTo(Claim.State.FAILED);
         });
@@ -278,9 +277,9 @@ class HubOperationsClusterTest {
         assertThat(answer.body().path("weight").asDouble()).isEqualTo(0.5);
         await().until(() -> memberDetails(named.id()).path("weight").asDouble() == 0.5);
         assertThat(memberDetails(CLUSTER.writable().id()).path("weight").asDouble()).isEqualTo(1);
-        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() < before * 3 / 4);
+        await().until(() -> named.hub().children(Scope.LOCAL).size() < before * 3 / 4);
         assertThat(weight(1, named.id()).status()).isEqualTo(202);
-        await().atMost(Duration.ofSeconds(60)).until(() -> named.hub().children(Scope.LOCAL).size() == before);
+        await().until(() -> named.hub().children(Scope.LOCAL).size() == before);
         assertThat(CLUSTER.writable().post(HUB + "/weight", "{\"weight\": 1}").body().path("member").asString())
             .isEqualTo(CLUSTER.writable().id());
         assertThat(CLUSTER.writable().context().getBean(WebMember.AuditRecorder.class).types())
@@ -315,7 +314,7 @@ class HubOperationsClusterTest {
             .orElseThrow();
         assertThat(move("c00003", target).status()).isEqualTo(200);
         assertThat(CLUSTER.writable().post(HUB + "/rebalance", "{}").status()).isEqualTo(202);
-        await().atMost(Duration.ofSeconds(30)).until(() -> holder("c00003").equals(holder));
+        await().until(() -> holder("c00003").equals(holder));
     }
 
     private static String holder(String id) {

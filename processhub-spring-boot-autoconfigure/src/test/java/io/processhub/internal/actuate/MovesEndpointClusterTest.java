@@ -61,7 +61,7 @@ class MovesEndpointClusterTest {
     }
 
     private void everyMember(Consumer<WebMember> assertions) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(this.members).allSatisfy(assertions));
+        await().untilAsserted(() -> assertThat(this.members).allSatisfy(assertions));
     }
 
     private static List<JsonNode> moves(WebMember member, String query) {
@@ -119,8 +119,7 @@ class MovesEndpointClusterTest {
             .orThrow();
         await().until(() -> WebMember.Stubborn.RUNNING.contains("deaf"));
         others.getFirst().post("/processhub/default/drain", "{\"member\": \"" + leaving.id() + "\"}");
-        await().atMost(Duration.ofSeconds(30))
-            .until(() -> output.getOut().contains("The member cannot leave until these children have stopped"));
+        await().until(() -> output.getOut().contains("The member cannot leave until these children have stopped"));
         assertThat(output).contains("have stopped: [deaf]");
         await().untilAsserted(() -> {
             assertThat(others).allSatisfy((member) -> {
@@ -133,7 +132,7 @@ class MovesEndpointClusterTest {
             assertThat(leaving.get("/health").text()).contains("\"stuck\":{\"count\":1,\"children\":[\"deaf\"]}");
         });
         WebMember.Stubborn.MAY_END.add("deaf");
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(others).allSatisfy((member) -> {
                 assertThat(member.hub().members()).hasSize(2);
                 assertThat(PrometheusScrape.of(member).sum("processhub_registry_pending"))

@@ -1,6 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildSpec;
@@ -44,7 +43,7 @@ class SeveralHubsActuatorClusterTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(assertion);
+        await().untilAsserted(assertion);
     }
 
     private ProcessHubTemplate hub(String name) {

@@ -49,12 +49,12 @@ class StalledChildrenActuatorClusterTest {
                     .orThrow();
                 assertThat(starting.value()).isZero();
 
-                await().atMost(Duration.ofSeconds(90)).until(() -> starting.value() == 1);
+                await().until(() -> starting.value() == 1);
                 assertThat(HubHealthIndicator.detailsOf(hub)).containsEntry("stalled", Map.of("start", 1));
                 await().untilAsserted(() -> assertThat(output).contains("at step 'start'", "1 [warming-up]"));
 
                 context.getBean(CountDownLatch.class).countDown();
-                await().atMost(Duration.ofSeconds(30)).until(() -> starting.value() == 0);
+                await().until(() -> starting.value() == 0);
                 assertThat(HubHealthIndicator.detailsOf(hub)).doesNotContainKey("stalled");
             });
     }

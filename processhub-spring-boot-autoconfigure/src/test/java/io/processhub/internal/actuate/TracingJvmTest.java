@@ -17,6 +17,7 @@ import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +59,7 @@ class TracingJvmTest {
                 List.of(cluster.properties()));
         try (ConfigurableApplicationContext here = start(cluster.properties())) {
             ProcessHubTemplate hub = here.getBean(ProcessHubTemplate.class);
-            await().atMost(Duration.ofMinutes(2)).until(() -> hub.members().stream().filter(Member::isUp).count() == 2);
+            await().atMost(TestApplications.LONG).until(() -> hub.members().stream().filter(Member::isUp).count() == 2);
             hub.startAll(IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("c" + i, "traced", null)).toList())
                 .join()
                 .orThrow();

@@ -61,16 +61,14 @@ class ChildLifecycleClusterTest {
             .mapToObj((i) -> ChildSpec.of("beginner" + i, SlowInitializer.class))
             .toList();
         hub.startAll(specs).join().orThrow();
-        assertThat(specs.stream().map((spec) -> hub.ask(spec.key().value(), "name", String.class)).toList())
-            .allSatisfy((answer) -> assertThat(answer).succeedsWithin(Duration.ofSeconds(20))
-                .asString()
-                .startsWith("beginner"));
+        assertThat(specs.stream().map((spec) -> hub.ask(spec.key().value(), "name", String.class)).toList()).allSatisfy(
+                (answer) -> assertThat(answer).succeedsWithin(TestApplications.LONG).asString().startsWith("beginner"));
     }
 
     @Test
     void aChildHasItsContextInTheConstructor() {
         hub.start(ChildSpec.of("informed", ContextInConstructor.class).metadata("tenant", "acme")).join().orThrow();
-        assertThat(hub.ask("informed", "name", String.class)).succeedsWithin(Duration.ofSeconds(10))
+        assertThat(hub.ask("informed", "name", String.class)).succeedsWithin(TestApplications.LONG)
             .isEqualTo("informed of acme under epoch " + claim("informed").epoch());
     }
 

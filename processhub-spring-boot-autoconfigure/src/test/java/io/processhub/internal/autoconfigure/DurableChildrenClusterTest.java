@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,21 +74,19 @@ class DurableChildrenClusterTest {
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
                 "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
         ProcessHubTemplate hub = startAll(properties);
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.running(this.scope) == 2);
+        await().until(() -> TrackedChild.running(this.scope) == 2);
         hub.startAll(children(CHILDREN)).join().orThrow();
         assertThat(hub.stopAll(List.of("c-0", "c-1", "static-1")).join().orThrow().ids()).hasSize(3);
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.running(this.scope) == CHILDREN - 1);
+        await().until(() -> TrackedChild.running(this.scope) == CHILDREN - 1);
         hub.update(child("c-2").tag("changed")).join().orThrow();
         Map<ChildKey, Long> epochs = epochs(hub);
         killAll();
 
         ProcessHubTemplate again = startAll(properties);
-        await().atMost(Duration.ofSeconds(120))
-            .untilAsserted(() -> assertThat(TrackedChild.running(this.scope)).isEqualTo(CHILDREN - 1));
+        await().untilAsserted(() -> assertThat(TrackedChild.running(this.scope)).isEqualTo(CHILDREN - 1));
         assertThat(TrackedChild.duplicates()).isEmpty();
         assertThat(again.withTag("changed")).hasSize(1);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(epochs(again)).containsOnlyKeys(epochs.keySet()));
+        await().untilAsserted(() -> assertThat(epochs(again)).containsOnlyKeys(epochs.keySet()));
         assertThat(epochs(again)).allSatisfy((key, epoch) -> assertThat(epoch).isGreaterThan(epochs.get(key)));
         assertThat(Stream.of("c-0", "c-1", "static-1")).noneMatch((key) -> TrackedChild.isRunning(this.scope, key));
         assertThat(again.start(child("c-1")).join().orThrow().ids()).hasSize(1);
@@ -102,10 +99,9 @@ class DurableChildrenClusterTest {
         hub.startAll(children(CHILDREN)).join().orThrow();
         killAll();
         ProcessHubTemplate again = startAll();
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.running(this.scope) == 2);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(again.children()).extracting((row) -> row.key().value())
-                .containsExactlyInAnyOrder("static-0", "static-1"));
+        await().until(() -> TrackedChild.running(this.scope) == 2);
+        await().untilAsserted(() -> assertThat(again.children()).extracting((row) -> row.key().value())
+            .containsExactlyInAnyOrder("static-0", "static-1"));
     }
 
     @Test
@@ -118,7 +114,7 @@ class DurableChildrenClusterTest {
                         "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always"));
         ProcessHubTemplate hub = member.getBean(ProcessHubTemplate.class);
         hub.startAll(children(10)).join().orThrow();
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.running(this.scope) == 12);
+        await().until(() -> TrackedChild.running(this.scope) == 12);
         awaitRegistryLoaded(member.getBean("processHubHazelcastInstance", HazelcastInstance.class));
         server.stop();
         List<ChildError> errors = new ArrayList<>(hub.start(child("new")).join().errors());
@@ -132,9 +128,9 @@ class DurableChildrenClusterTest {
         assertThat(hub.find("new")).isEmpty();
         assertThat(hub.find("c-1")).isPresent();
         Server again = server(directory, port);
-        await().atMost(TestApplications.LONG).until(() -> hub.start(child("new")).join().errors().isEmpty());
-        await().atMost(TestApplications.LONG).until(() -> hub.stop("c-1").join().errors().isEmpty());
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.isRunning(this.scope, "new"));
+        await().until(() -> hub.start(child("new")).join().errors().isEmpty());
+        await().until(() -> hub.stop("c-1").join().errors().isEmpty());
+        await().until(() -> TrackedChild.isRunning(this.scope, "new"));
         this.applications.close();
         again.stop();
         assertThat(output).contains("1 of 1 registry commands were rejected: The processhub.durability database")
@@ -146,10 +142,8 @@ class DurableChildrenClusterTest {
      * abort a transaction in flight.
      */
     private static void awaitRegistryLoaded(HazelcastInstance member) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> member.getMap("processhub.default.registry")
-                .getLocalMapStats()
-                .getOwnedEntryCount() == BUCKETS);
+        await().until(
+                () -> member.getMap("processhub.default.registry").getLocalMapStats().getOwnedEntryCount() == BUCKETS);
     }
 
     private static Server server(Path directory, int port) throws SQLException {
@@ -189,7 +183,7 @@ class DurableChildrenClusterTest {
 
     private void killAll() {
         this.applications.killAll();
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.running(this.scope) == 0);
+        await().until(() -> TrackedChild.running(this.scope) == 0);
     }
 
     @PlainApplication

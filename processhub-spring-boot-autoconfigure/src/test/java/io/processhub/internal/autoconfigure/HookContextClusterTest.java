@@ -1,6 +1,5 @@
 package io.processhub.internal.autoconfigure;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,15 +47,12 @@ class HookContextClusterTest {
             Application application = context.getBean(Application.class);
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             hub.start(ChildSpec.of("a", Greeter.class, "hello")).get(30, TimeUnit.SECONDS).orThrow();
-            await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(application.byHook).contains("ChildrenStarting", "RegistryInserted",
-                        "ChildStarted"));
+            await().untilAsserted(() -> assertThat(application.byHook).contains("ChildrenStarting", "RegistryInserted",
+                    "ChildStarted"));
             hub.stop("a").get(30, TimeUnit.SECONDS).orThrow();
-            await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(application.byHook).contains("RegistryRemoved"));
-            await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(application.byListener)
-                    .containsExactlyInAnyOrderElementsOf(application.byHook));
+            await().untilAsserted(() -> assertThat(application.byHook).contains("RegistryRemoved"));
+            await().untilAsserted(
+                    () -> assertThat(application.byListener).containsExactlyInAnyOrderElementsOf(application.byHook));
             // ChildStarted is published by the child itself. All other events have a
             // single order.
             assertThat(application.byListener).filteredOn((event) -> !event.equals("ChildStarted"))
@@ -71,9 +67,8 @@ class HookContextClusterTest {
         this.runner.run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             hub.start(ChildSpec.of("b", Greeter.class, "hello")).get(30, TimeUnit.SECONDS).orThrow();
-            await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(Greeter.GREETINGS).containsEntry(ChildKey.of("b"),
-                        "hello, dear b! {mood=good}"));
+            await().untilAsserted(
+                    () -> assertThat(Greeter.GREETINGS).containsEntry(ChildKey.of("b"), "hello, dear b! {mood=good}"));
             assertThat(hub.find("b").orElseThrow().spec().args()).hasToString("\"hello\"");
         });
     }

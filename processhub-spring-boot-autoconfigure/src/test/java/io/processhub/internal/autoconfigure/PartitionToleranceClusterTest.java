@@ -235,9 +235,8 @@ class PartitionToleranceClusterTest {
             await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 1 children"));
             assertThat(first.getBean(ProcessHubTemplate.class).find("a")).isEmpty();
             member.run((second) -> {
-                await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(second.getBean(ProcessHubTemplate.class).find("a"))
-                        .hasValueSatisfying((row) -> assertThat(row.active()).isPresent()));
+                await().untilAsserted(() -> assertThat(second.getBean(ProcessHubTemplate.class).find("a"))
+                    .hasValueSatisfying((row) -> assertThat(row.active()).isPresent()));
                 assertThat(output).doesNotContain("Failed to start the children from processhub.children");
             });
         });

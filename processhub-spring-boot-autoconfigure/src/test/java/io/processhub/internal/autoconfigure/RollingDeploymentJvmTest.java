@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +13,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.support.DeploymentRecorder;
 import io.processhub.support.MemberJvms;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ class RollingDeploymentJvmTest {
     }
 
     private void awaitVersion(String version, Map<String, Integer> listed) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().atMost(TestApplications.LONG).untilAsserted(() -> {
             Map<String, DeploymentRecorder.RunningChild> running = this.recorder.running();
             assertThat(running).hasSize(CHILDREN + 2);
             assertThat(running.values()).allMatch((work) -> work.version().equals(version));

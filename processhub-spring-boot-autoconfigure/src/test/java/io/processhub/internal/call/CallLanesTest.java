@@ -90,7 +90,7 @@ class CallLanesTest {
     }
 
     private CallLane.Batch last(int count) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             this.lanes.sweep();
             return this.sent.size() >= count;
         });
@@ -103,7 +103,7 @@ class CallLanesTest {
     }
 
     private Reason failure(CompletableFuture<?> call) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             this.lanes.sweep();
             return call.isDone();
         });
@@ -277,7 +277,7 @@ class CallLanesTest {
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),
                 String.class, System.nanoTime() + TimeUnit.MINUTES.toNanos(1), Thread::startVirtualThread, Map.of()));
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             entityLanes.sweep();
             return !this.sent.isEmpty();
         });

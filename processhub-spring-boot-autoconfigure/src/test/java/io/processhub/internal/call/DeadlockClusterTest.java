@@ -118,12 +118,12 @@ class DeadlockClusterTest {
     @Test
     void aChildThatCallsItselfWhileItIsCreatedOrStoppedGetsAnError() {
         cluster.hub().start(ChildSpec.of("lifecycle", Relay.class, "client:lifecycle end")).join().orThrow();
-        await().atMost(Duration.ofSeconds(30)).until(() -> outcomes.containsKey("lifecycle running"));
+        await().until(() -> outcomes.containsKey("lifecycle running"));
         assertThat(outcomes.get("lifecycle created")).contains("Deadlock: the calls lifecycle -> lifecycle");
         assertThat(outcomes.get("lifecycle running")).isEqualTo("end");
 
         cluster.hub().restart("lifecycle");
-        await().atMost(Duration.ofSeconds(30)).until(() -> outcomes.containsKey("lifecycle stopping"));
+        await().until(() -> outcomes.containsKey("lifecycle stopping"));
         assertThat(outcomes.get("lifecycle stopping")).contains("Deadlock: the calls lifecycle -> lifecycle");
     }
 

@@ -38,8 +38,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests the promotion and demotion of a replica with controlled timing. */
 class ActingClaimTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final ChildSpec SPEC = ChildSpec.of("a", "tally", null);
 
     private static final long START_ID = 7;
@@ -77,7 +75,7 @@ class ActingClaimTest {
         this.store.fail(false);
         this.store.release();
         this.supervisor.interruptAll();
-        await().atMost(SOON).until(() -> this.supervisor.alive().isEmpty());
+        await().until(() -> this.supervisor.alive().isEmpty());
         this.supervisor.close();
     }
 
@@ -92,7 +90,7 @@ class ActingClaimTest {
     }
 
     private ChildContext<?> running() {
-        await().atMost(SOON).until(() -> this.workers.running().containsKey(SPEC.key()));
+        await().until(() -> this.workers.running().containsKey(SPEC.key()));
         return Objects.requireNonNull(this.workers.running().get(SPEC.key()));
     }
 
@@ -105,7 +103,7 @@ class ActingClaimTest {
         this.store.hold();
         saveOnOtherMember(0, 40);
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
-        await().atMost(SOON).until(() -> this.store.opens() == 1);
+        await().until(() -> this.store.opens() == 1);
         assertThat(this.beans).isEmpty();
         this.store.release();
         running();
@@ -145,7 +143,7 @@ class ActingClaimTest {
     }
 
     private static void awaitRole(ChildContext<?> child, long epoch, Role role) {
-        await().atMost(SOON).until(() -> child.epoch() == epoch && child.role() == role);
+        await().until(() -> child.epoch() == epoch && child.role() == role);
     }
 
     /** Simulate another member that has opened the state and saved a new count. */
@@ -155,10 +153,9 @@ class ActingClaimTest {
     }
 
     private void awaitEnd() {
-        await().atMost(SOON)
-            .until(() -> this.signals.stream()
-                .anyMatch((signal) -> signal instanceof CoordinatorInput.ChildExited exited
-                        && exited.reason() instanceof ExitReason.Stopped));
+        await().until(() -> this.signals.stream()
+            .anyMatch((signal) -> signal instanceof CoordinatorInput.ChildExited exited
+                    && exited.reason() instanceof ExitReason.Stopped));
     }
 
     @Test
@@ -217,7 +214,7 @@ class ActingClaimTest {
         Tally tally = this.beans.getFirst();
         tally.count();
         tally.checkpoint();
-        await().atMost(SOON).until(() -> this.checkpoints.counts().written() == 1);
+        await().until(() -> this.checkpoints.counts().written() == 1);
         follow(1, Role.PASSIVE);
         saveOnOtherMember(2, 40);
         tally.count();
@@ -228,7 +225,7 @@ class ActingClaimTest {
         assertThat(tally.value()).isEqualTo(40);
         tally.count();
         tally.checkpoint();
-        await().atMost(SOON).until(() -> this.checkpoints.counts().written() == 2);
+        await().until(() -> this.checkpoints.counts().written() == 2);
         assertThat(child.isActive()).isTrue();
         assertThat(this.beans).hasSize(1);
     }
@@ -240,11 +237,11 @@ class ActingClaimTest {
         this.store.hold();
         tally.count();
         tally.checkpoint();
-        await().atMost(SOON).until(() -> this.store.saves() == 1);
+        await().until(() -> this.store.saves() == 1);
         follow(1, Role.PASSIVE);
         saveOnOtherMember(2, 40);
         this.store.release();
-        await().atMost(SOON).until(() -> this.checkpoints.counts().refused() == 1);
+        await().until(() -> this.checkpoints.counts().refused() == 1);
         follow(3, Role.ACTIVE);
         awaitRole(child, 3, Role.ACTIVE);
         assertThat(tally.value()).isEqualTo(40);
@@ -265,7 +262,7 @@ class ActingClaimTest {
     void demotionWhileStateIsLoadingTakesEffect() {
         this.store.hold();
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
-        await().atMost(SOON).until(() -> this.store.opens() == 1);
+        await().until(() -> this.store.opens() == 1);
         follow(1, Role.PASSIVE);
         this.store.release();
         assertThat(running().role()).isEqualTo(Role.PASSIVE);
@@ -279,7 +276,7 @@ class ActingClaimTest {
         saveOnOtherMember(1, 40);
         this.store.fail(true);
         follow(2, Role.ACTIVE);
-        await().atMost(SOON).until(() -> this.store.opens() > 0);
+        await().until(() -> this.store.opens() > 0);
         follow(2, Role.PASSIVE);
         follow(3, Role.ACTIVE);
         this.store.fail(false);
@@ -293,7 +290,7 @@ class ActingClaimTest {
         start(Role.PASSIVE);
         this.store.fail(true);
         follow(2, Role.ACTIVE);
-        await().atMost(SOON).until(() -> this.store.opens() > 0);
+        await().until(() -> this.store.opens() > 0);
         follow(2, Role.PASSIVE);
         follow(3, Role.ACTIVE);
         this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
@@ -309,7 +306,7 @@ class ActingClaimTest {
         promotion.begin(this.host.types().create(SPEC));
         promotion.end();
         promotion.changeClaim(claim(2, Role.ACTIVE));
-        await().during(Duration.ofMillis(300)).atMost(SOON).until(() -> this.store.opens() == 0 && followed.isEmpty());
+        await().during(Duration.ofMillis(300)).until(() -> this.store.opens() == 0 && followed.isEmpty());
     }
 
 }

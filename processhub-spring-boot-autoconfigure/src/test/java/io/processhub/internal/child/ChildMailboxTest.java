@@ -121,8 +121,7 @@ class ChildMailboxTest {
     }
 
     private void awaitReplies(String... expected) {
-        await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(this.replies.all).containsExactlyInAnyOrder(expected));
+        await().untilAsserted(() -> assertThat(this.replies.all).containsExactlyInAnyOrder(expected));
     }
 
     @Test
@@ -153,7 +152,7 @@ class ChildMailboxTest {
         ChildMailbox mailbox = open();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(1, 1, "block", "b");
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("block"));
+        await().until(() -> this.received.contains("block"));
         mailbox.close();
         awaitReplies("taken 1", "returned 0 [11]");
         Thread end = Thread.startVirtualThread(() -> mailbox.end(Duration.ofMinutes(1)));
@@ -169,7 +168,7 @@ class ChildMailboxTest {
         ChildMailbox mailbox = open();
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(1, 1, "block");
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("block"));
+        await().until(() -> this.received.contains("block"));
         mailbox.end(Duration.ofMillis(1));
         awaitReplies("taken 1", "answered 10 " + Reason.CHILD_STOPPED);
     }

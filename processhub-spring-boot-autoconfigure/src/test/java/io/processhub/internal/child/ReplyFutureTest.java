@@ -1,6 +1,5 @@
 package io.processhub.internal.child;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -36,7 +35,7 @@ class ReplyFutureTest {
     private static Caller blockedIn(Callable<Object> wait) {
         FutureTask<Object> task = new FutureTask<>(wait);
         Thread thread = Thread.startVirtualThread(task);
-        await().atMost(Duration.ofSeconds(30)).until(() -> thread.getState() == Thread.State.WAITING);
+        await().until(() -> thread.getState() == Thread.State.WAITING);
         return new Caller(thread, task);
     }
 

@@ -1,6 +1,5 @@
 package io.processhub.internal.child;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -15,8 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 class RoleSignalsTest {
-
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     private final List<Role> delivered = new CopyOnWriteArrayList<>();
 
@@ -33,7 +30,7 @@ class RoleSignalsTest {
         assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE);
         signals.add(Role.PASSIVE);
         signals.add(Role.ACTIVE);
-        await().atMost(SOON).until(() -> this.delivered.size() == 4);
+        await().until(() -> this.delivered.size() == 4);
         assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE, Role.PASSIVE, Role.ACTIVE);
     }
 
@@ -55,7 +52,7 @@ class RoleSignalsTest {
             throw new IllegalStateException("no");
         });
         signals.add(Role.ACTIVE);
-        await().atMost(SOON).untilAsserted(() -> assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE));
+        await().untilAsserted(() -> assertThat(this.delivered).containsExactly(Role.PASSIVE, Role.ACTIVE));
     }
 
     @Test

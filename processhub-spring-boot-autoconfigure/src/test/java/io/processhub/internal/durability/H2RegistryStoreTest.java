@@ -2,7 +2,6 @@ package io.processhub.internal.durability;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -13,6 +12,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
@@ -84,7 +84,7 @@ class H2RegistryStoreTest {
             JdbcDataSource database = new JdbcDataSource();
             database.setUrl("jdbc:h2:tcp://127.0.0.1:" + this.port + "/./children");
             TABLES.create(database);
-            this.store = new JdbcRegistryStore(database, TABLES, "hub", Set.of(), Duration.ofSeconds(5));
+            this.store = new JdbcRegistryStore(database, TABLES, "hub", Set.of(), TestApplications.LONG);
         }
 
         private void startServer(int port) throws SQLException {
@@ -109,8 +109,7 @@ class H2RegistryStoreTest {
                 .withMessageStartingWith("The processhub.durability database operation failed: ");
             assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> this.store.load(7));
             startServer(this.port);
-            await().atMost(Duration.ofSeconds(30))
-                .ignoreExceptions()
+            await().ignoreExceptions()
                 .untilAsserted(() -> this.store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
             assertThat(this.store.load(7)).extracting((row) -> row.key().value()).containsExactlyInAnyOrder("a", "c");
         }
@@ -122,11 +121,11 @@ class H2RegistryStoreTest {
         ChildRecord row = row("a", 1, 1, 1, 0);
         JdbcConnectionPool first = H2Databases.inFile(directory);
         TABLES.create(first);
-        new JdbcRegistryStore(first, TABLES, "hub", Set.of(), Duration.ofSeconds(5)).save(7, List.of(row), List.of());
+        new JdbcRegistryStore(first, TABLES, "hub", Set.of(), TestApplications.LONG).save(7, List.of(row), List.of());
         first.dispose();
         JdbcConnectionPool second = H2Databases.inFile(directory);
         TABLES.create(second);
-        assertThat(new JdbcRegistryStore(second, TABLES, "hub", Set.of(), Duration.ofSeconds(5)).load(7))
+        assertThat(new JdbcRegistryStore(second, TABLES, "hub", Set.of(), TestApplications.LONG).load(7))
             .extracting(ChildRecord::spec)
             .containsExactly(row.spec());
         second.dispose();

@@ -1,6 +1,5 @@
 package io.processhub.internal.durability;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -23,6 +22,7 @@ import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.test.RegistryStoreContract;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
     }
 
     private JdbcRegistryStore store(Set<ChildKey> kept) {
-        return new JdbcRegistryStore(this.database, TABLES, "hub", kept, Duration.ofMinutes(2));
+        return new JdbcRegistryStore(this.database, TABLES, "hub", kept, TestApplications.LONG);
     }
 
     static ChildRecord row(String key, long epoch, long version, long startId, long removedAt) {
@@ -101,7 +101,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
     void hubsSharingTableAreIsolated() {
         write(row("a", 5, 1, 1, 0));
         JdbcRegistryStore other = new JdbcRegistryStore(this.database, TABLES, "other", Set.of(),
-                Duration.ofMinutes(2));
+                TestApplications.LONG);
         assertThat(other.load(7)).isEmpty();
         other.save(7, List.of(row("a", 1, 1, 3, 77)), List.of());
         assertThat(this.store.stopped(List.of(ChildKey.of("a")))).isEmpty();
@@ -140,7 +140,7 @@ abstract class JdbcRegistryContract extends RegistryStoreContract {
         DurableTables tables = new DurableTables("hubs.PH_");
         tables.create(this.database);
         assertThat(new JdbcTemplate(this.database).queryForList("select * from hubs.PH_CHILD")).isEmpty();
-        JdbcRegistryStore other = new JdbcRegistryStore(this.database, tables, "hub", Set.of(), Duration.ofMinutes(2));
+        JdbcRegistryStore other = new JdbcRegistryStore(this.database, tables, "hub", Set.of(), TestApplications.LONG);
         other.save(7, List.of(row("a", 1, 1, 3, 77)), List.of());
         assertThat(other.load(7)).hasSize(1);
         assertThat(this.store.load(7)).isEmpty();

@@ -16,6 +16,7 @@ import io.processhub.durability.JdbcStates;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.test.DurableStatesContract;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,7 @@ abstract class JdbcStatesContract extends DurableStatesContract {
                 .failsWithin(Duration.ofMillis(300))
                 .withThrowableOfType(TimeoutException.class);
             other.commit();
-            assertThat(older).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(older).succeedsWithin(TestApplications.LONG);
         }
         assertThat(load().epoch()).isEqualTo(7);
     }

@@ -112,9 +112,7 @@ class PostgresTest {
             assertThatExceptionOfType(NotStoredException.class)
                 .isThrownBy(() -> store.save(7, List.of(row("b", 1, 1, 1, 0)), List.of()));
             postgres.restart();
-            await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
-                .untilAsserted(() -> store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
+            await().ignoreExceptions().untilAsserted(() -> store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
             assertThat(store.load(7)).extracting((row) -> row.key().value()).containsExactlyInAnyOrder("a", "c");
         }
 

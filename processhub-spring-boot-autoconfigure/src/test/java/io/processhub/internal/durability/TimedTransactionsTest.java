@@ -95,8 +95,7 @@ class TimedTransactionsTest {
         // The pool's only connection becomes available when the timed-out transaction
         // ends.
         assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(0);
-        await().atMost(Duration.ofSeconds(30))
-            .ignoreExceptions()
+        await().ignoreExceptions()
             .untilAsserted(() -> transactions.write(() -> jdbc.update("update t set n = 2 where id = 1")));
         assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(2);
     }

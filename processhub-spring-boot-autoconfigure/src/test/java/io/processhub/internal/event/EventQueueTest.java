@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,7 +32,7 @@ class EventQueueTest {
                     "CompletableFuture.join"));
             assertThat(next).isNotDone();
             release.complete(null);
-            assertThat(next).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(next).succeedsWithin(TestApplications.LONG);
         }
     }
 

@@ -39,7 +39,7 @@ class HooksTest {
     }
 
     private void awaitReceived(String... expected) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.size() >= expected.length);
+        await().until(() -> this.received.size() >= expected.length);
         assertThat(this.received).containsExactly(expected);
     }
 
@@ -126,10 +126,10 @@ class HooksTest {
         for (int i = 0; i < 500; i++) {
             this.hooks.accept(event(i));
         }
-        await().atMost(Duration.ofSeconds(60)).until(() -> this.received.contains("a499"));
+        await().until(() -> this.received.contains("a499"));
         assertThat(this.received).hasSize(500);
         release.countDown();
-        await().atMost(Duration.ofSeconds(30)).until(() -> this.received.contains("deaf499"));
+        await().until(() -> this.received.contains("deaf499"));
     }
 
     @Test
@@ -169,8 +169,7 @@ class HooksTest {
             }
         }));
         this.hooks.accept(event(1));
-        await().atMost(Duration.ofSeconds(30))
-            .until(() -> this.hooks.hooks().stream().map(Hook::id).toList().equals(List.of("child")));
+        await().until(() -> this.hooks.hooks().stream().map(Hook::id).toList().equals(List.of("child")));
         this.hooks.accept(event(2));
         awaitReceived("child2");
     }

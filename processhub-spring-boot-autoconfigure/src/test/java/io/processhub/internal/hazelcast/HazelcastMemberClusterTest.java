@@ -175,8 +175,7 @@ class HazelcastMemberClusterTest {
         try {
             members.add(HazelcastMember.start(settings));
             members.add(HazelcastMember.start(settings.withPorts(port + 2, 3)));
-            await().atMost(Duration.ofSeconds(60))
-                .until(() -> members.stream().allMatch((one) -> one.getCluster().getMembers().size() == 2));
+            await().until(() -> members.stream().allMatch((one) -> one.getCluster().getMembers().size() == 2));
         }
         finally {
             members.forEach((member) -> member.getLifecycleService().terminate());

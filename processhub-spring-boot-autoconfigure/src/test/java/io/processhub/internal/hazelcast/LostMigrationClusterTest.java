@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,8 +25,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests a brief network failure while partitions are migrating to a joining member. */
 class LostMigrationClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(40);
-
     /**
      * The number of concurrent partition migrations. Some of these partitions hold
      * children.
@@ -50,11 +47,11 @@ class LostMigrationClusterTest {
         List<RegistryCommand> commands = IntStream.range(0, 1000)
             .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
             .toList();
-        await().atMost(SOON).until(() -> succeeds(map, commands));
+        await().until(() -> succeeds(map, commands));
         PacketFiltersUtil.setCustomFilter(oldest, new LosesFirstMigrations());
         start();
-        await().atMost(SOON).until(() -> this.lost.get() >= CONCURRENT_MIGRATIONS);
-        await().atMost(SOON).until(() -> succeeds(map, commands));
+        await().until(() -> this.lost.get() >= CONCURRENT_MIGRATIONS);
+        await().until(() -> succeeds(map, commands));
     }
 
     private HazelcastInstance start() {

@@ -44,8 +44,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 @NullUnmarked
 class MapQuorumClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
         .withPorts(FreePorts.first(3), 3);
 
@@ -67,7 +65,7 @@ class MapQuorumClusterTest {
         awaitWrite(first, "together");
         awaitWrite(second, "too");
         second.getLifecycleService().terminate();
-        await().atMost(SOON).untilAsserted(() -> assertRejected(first, "alone again"));
+        await().untilAsserted(() -> assertRejected(first, "alone again"));
         start(new MapQuorum(2));
         awaitWrite(first, "together again");
     }
@@ -104,7 +102,7 @@ class MapQuorumClusterTest {
         HazelcastInstance member = start(quorum);
         awaitWrite(member, "enough");
         quorum.require(2);
-        await().atMost(SOON).untilAsserted(() -> assertRejected(member, "too few"));
+        await().untilAsserted(() -> assertRejected(member, "too few"));
         quorum.require(0);
         awaitWrite(member, "any number will do");
     }
@@ -126,13 +124,12 @@ class MapQuorumClusterTest {
         awaitWrite(winner, "shared");
         awaitWrite(loser, "shared too");
         this.network.split(winner, loser);
-        await().atMost(SOON).untilAsserted(() -> assertRejected(loser, "lost"));
+        await().untilAsserted(() -> assertRejected(loser, "lost"));
         awaitWrite(winner, "won");
         this.network.merge(winner, loser);
         awaitWrite(loser, "merged");
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(keys(winner, loser)).containsExactlyInAnyOrder("shared", "shared too",
-                    "won", "merged"));
+        await().untilAsserted(() -> assertThat(keys(winner, loser)).containsExactlyInAnyOrder("shared", "shared too",
+                "won", "merged"));
     }
 
     @Test
@@ -189,8 +186,7 @@ class MapQuorumClusterTest {
      * first one interval after startup.
      */
     private static void awaitWrite(HazelcastInstance member, String key) {
-        await().atMost(SOON)
-            .ignoreExceptionsMatching((ex) -> ex.getCause() instanceof SplitBrainProtectionException)
+        await().ignoreExceptionsMatching((ex) -> ex.getCause() instanceof SplitBrainProtectionException)
             .untilAsserted(() -> assertThat(write(member, "hub", key)).isNotNull());
     }
 

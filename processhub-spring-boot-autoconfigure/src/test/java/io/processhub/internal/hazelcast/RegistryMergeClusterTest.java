@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -28,8 +27,6 @@ import static org.awaitility.Awaitility.await;
 @NullUnmarked
 class RegistryMergeClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     @RegisterExtension
     final MockNetwork network = new MockNetwork(2);
 
@@ -48,21 +45,19 @@ class RegistryMergeClusterTest {
         HazelcastTestSupport.waitAllForSafeState(this.oldest, this.younger);
 
         this.network.split(this.oldest, this.younger);
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.nodes()).isEqualTo(List.of(idBefore)));
+        await().untilAsserted(() -> assertThat(listener.nodes()).isEqualTo(List.of(idBefore)));
         ChildRecord ours = apply(left, create("left", 2));
         ChildRecord theirs = apply(right, create("right", 3));
         ChildRecord moved = apply(right, new RegistryCommand.Transfer(shared.key(), new MemberId("member"),
                 shared.epoch(), new MemberId("other"), 0));
 
         this.network.reconnect(this.oldest, this.younger);
-        await().atMost(SOON).until(() -> !listener.self().equals(idBefore));
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(listener.nodes()).hasSize(2).last().isEqualTo(listener.self()));
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(records(left, read("shared"), read("left"), read("right")))
-                .containsExactly(moved, ours, theirs));
+        await().until(() -> !listener.self().equals(idBefore));
+        await().untilAsserted(() -> assertThat(listener.nodes()).hasSize(2).last().isEqualTo(listener.self()));
+        await().untilAsserted(() -> assertThat(records(left, read("shared"), read("left"), read("right")))
+            .containsExactly(moved, ours, theirs));
         new HazelcastCluster(this.oldest, "hub").send(listener.self(), new Message.Goodbye(new MemberId("member")));
-        await().atMost(SOON).until(() -> listener.messages.size() == 1);
+        await().until(() -> listener.messages.size() == 1);
         assertThat(listener.ends).isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast;
 
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +31,6 @@ import static org.awaitility.Awaitility.await;
  */
 @NullUnmarked
 class StateMergeClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     final MockNetwork network = new MockNetwork(2);
@@ -75,7 +72,7 @@ class StateMergeClusterTest {
         get(right.save(claim("new-right", 1), 4, bytes(4)));
         this.network.merge(oldest, younger);
         // Partitions merge one at a time.
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
+        await().ignoreExceptions().untilAsserted(() -> {
             assertThat(state(left, "new-right").bytes()).containsExactly(4);
             assertThat(state(left, "taken-over-left").epoch()).isEqualTo(6);
             assertThat(state(left, "taken-over-left").bytes()).containsExactly(1);
@@ -95,23 +92,19 @@ class StateMergeClusterTest {
         HazelcastInstance loser = start(2);
         HazelcastStateStore left = new HazelcastStateStore(winner, "hub");
         HazelcastStateStore right = new HazelcastStateStore(loser, "hub");
-        await().atMost(SOON)
-            .ignoreExceptions()
+        await().ignoreExceptions()
             .untilAsserted(
                     () -> assertThat(get(right.save(claim("child", 5), 1, bytes(1)))).isEqualTo(new Stamp(5, 1)));
         this.network.split(winner, loser);
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThatExceptionOfType(ExecutionException.class)
-                .isThrownBy(() -> get(right.save(claim("child", 5), 2, bytes(2))))
-                .withCauseInstanceOf(SplitBrainProtectionException.class));
+        await().untilAsserted(() -> assertThatExceptionOfType(ExecutionException.class)
+            .isThrownBy(() -> get(right.save(claim("child", 5), 2, bytes(2))))
+            .withCauseInstanceOf(SplitBrainProtectionException.class));
         assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> get(right.open(claim("child", 6))))
             .withCauseInstanceOf(SplitBrainProtectionException.class);
-        await().atMost(SOON)
-            .ignoreExceptions()
+        await().ignoreExceptions()
             .untilAsserted(() -> assertThat(get(left.open(claim("child", 6))).epoch()).isEqualTo(6));
         this.network.merge(winner, loser);
-        await().atMost(SOON)
-            .ignoreExceptions()
+        await().ignoreExceptions()
             .untilAsserted(() -> assertThat(get(right.open(claim("child", 7))).epoch()).isEqualTo(7));
     }
 

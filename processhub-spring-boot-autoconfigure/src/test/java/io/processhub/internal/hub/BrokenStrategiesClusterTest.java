@@ -29,6 +29,7 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
@@ -44,8 +45,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests all five kinds of strategy while they temporarily throw from every method. */
 @ExtendWith(OutputCaptureExtension.class)
 class BrokenStrategiesClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final int CHILDREN = 30;
 
@@ -83,23 +82,22 @@ class BrokenStrategiesClusterTest {
         try (TestHubs hubs = hubs()) {
             TestMember first = hubs.join();
             hubs.join();
-            await().atMost(SOON)
-                .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
             startAll(first);
-            Map<ChildKey, MemberId> before = hubs.awaitRunning(CHILDREN, SOON);
+            Map<ChildKey, MemberId> before = hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             for (Class<?> kind : List.of(DistributionStrategy.class, RedundancyStrategy.class,
                     PartitionToleranceStrategy.class, SynchronizationStrategy.class)) {
                 this.broken.add(kind);
                 first.template.resetClusterSize(2);
                 StartResult result = start(first, "during-" + kind.getSimpleName());
-                await().atMost(SOON).until(() -> output.getOut().contains("broken " + kind.getSimpleName()));
+                await().until(() -> output.getOut().contains("broken " + kind.getSimpleName()));
                 this.broken.clear();
                 assertThat(result.errors()).as("%s", kind)
                     .allSatisfy((error) -> assertThat(error).isInstanceOf(ChildError.Refused.class))
                     .hasSize((kind == DistributionStrategy.class) ? 1 : 0);
                 start(first, "after-" + kind.getSimpleName()).orThrow();
             }
-            assertThat(hubs.awaitRunning(CHILDREN + 7, SOON)).containsAllEntriesOf(before);
+            assertThat(hubs.awaitRunning(CHILDREN + 7, TestApplications.LONG)).containsAllEntriesOf(before);
             assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.hub.isAlive()).isTrue());
         }
     }
@@ -111,14 +109,14 @@ class BrokenStrategiesClusterTest {
         try (TestHubs hubs = hubs(new Divergence())) {
             TestMember first = hubs.join();
             startAll(first);
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             this.broken.add(MigrationStrategy.class);
             TestMember second = hubs.join();
-            await().atMost(SOON).until(() -> output.getOut().contains("broken MigrationStrategy"));
-            await().atMost(SOON).until(() -> first.workers.running().size() == CHILDREN);
+            await().until(() -> output.getOut().contains("broken MigrationStrategy"));
+            await().until(() -> first.workers.running().size() == CHILDREN);
             this.broken.clear();
-            await().atMost(SOON).until(() -> !second.workers.running().isEmpty());
-            hubs.awaitRunning(CHILDREN, SOON);
+            await().until(() -> !second.workers.running().isEmpty());
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
         }
     }
 
@@ -130,17 +128,16 @@ class BrokenStrategiesClusterTest {
             TestMember member = hubs.join();
             assertThat(member.hub.ownership().shares(member.hub.members())).isEmpty();
             this.broken.clear();
-            await().atMost(SOON).until(() -> member.hub.quorum().held());
+            await().until(() -> member.hub.quorum().held());
             this.broken.add(RedundancyStrategy.class);
             start(member, "child").orThrow();
-            hubs.awaitRunning(1, SOON);
+            hubs.awaitRunning(1, TestApplications.LONG);
             this.broken.clear();
             this.broken.add(PartitionToleranceStrategy.class);
             member.template.resetClusterSize(1);
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(output).contains("broken DistributionStrategy.loadSampling",
-                        "broken DistributionStrategy.shares", "broken RedundancyStrategy.signals",
-                        "broken PartitionToleranceStrategy.resized"));
+            await().untilAsserted(() -> assertThat(output).contains("broken DistributionStrategy.loadSampling",
+                    "broken DistributionStrategy.shares", "broken RedundancyStrategy.signals",
+                    "broken PartitionToleranceStrategy.resized"));
             this.broken.clear();
             assertThat(member.hub.ownership().shares(member.hub.members())).containsOnlyKeys(member.id());
             start(member, "after").orThrow();
@@ -164,9 +161,8 @@ class BrokenStrategiesClusterTest {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, slow)) {
             TestMember member = hubs.join();
             CompletableFuture<StartResult> start = member.template.start(ChildSpec.of("late", "idle", null));
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(output).contains("The hub's thread has been blocked")
-                    .contains("at " + BrokenStrategiesClusterTest.class.getName()));
+            await().untilAsserted(() -> assertThat(output).contains("The hub's thread has been blocked")
+                .contains("at " + BrokenStrategiesClusterTest.class.getName()));
             over.complete(null);
             start.join();
             start(member, "later").orThrow();
@@ -180,7 +176,7 @@ class BrokenStrategiesClusterTest {
      */
     private static StartResult start(TestMember member, String id) {
         AtomicReference<StartResult> result = new AtomicReference<>();
-        await().atMost(SOON).ignoreException(NoQuorumException.class).until(() -> {
+        await().ignoreException(NoQuorumException.class).until(() -> {
             result.set(member.template.start(ChildSpec.of(id, "idle", null)).get(30, TimeUnit.SECONDS));
             return result.get().errors().stream().noneMatch(ChildError.NoQuorum.class::isInstance);
         });

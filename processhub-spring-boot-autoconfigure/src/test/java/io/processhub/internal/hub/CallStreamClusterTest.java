@@ -135,7 +135,7 @@ class CallStreamClusterTest {
                 }
             }, (task) -> Thread.ofPlatform().start(task)));
         }
-        await().atMost(Duration.ofMinutes(2)).until(() -> this.left.get() < CALLS * 9L / 10);
+        await().until(() -> this.left.get() < CALLS * 9L / 10);
         trouble.inject();
         CompletableFuture.allOf(threads.toArray(CompletableFuture<?>[]::new)).get(5, TimeUnit.MINUTES);
         return all;
@@ -159,7 +159,7 @@ class CallStreamClusterTest {
             List<Caller> callers = callDuring(hubs, 3, () -> {
                 do {
                     TestMember guest = join(hubs);
-                    await().atMost(Duration.ofSeconds(60)).until(() -> !guest.workers.running().isEmpty());
+                    await().until(() -> !guest.workers.running().isEmpty());
                     hubs.awaitRunning(KEYS);
                     hubs.leave(guest);
                     hubs.awaitRunning(KEYS);
@@ -208,9 +208,8 @@ class CallStreamClusterTest {
                 for (TestMember member : hubs.members()) {
                     member.workers.failAll();
                 }
-                await().atMost(Duration.ofSeconds(60))
-                    .until(() -> hubs.members().stream().mapToInt((member) -> member.workers.built()).sum() >= 2
-                            * KEYS);
+                await().until(
+                        () -> hubs.members().stream().mapToInt((member) -> member.workers.built()).sum() >= 2 * KEYS);
                 hubs.awaitRunning(KEYS);
             });
             callers.forEach(Caller::check);

@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +25,7 @@ import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
@@ -37,8 +37,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children that have an active replica and a standby. */
 class CallsToReplicasClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final int CHILDREN = 20;
 
@@ -58,10 +56,9 @@ class CallsToReplicasClusterTest {
                 .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("t" + i, "tally", null)).toList())
                 .get(30, TimeUnit.SECONDS)
                 .orThrow();
-            await().atMost(SOON)
-                .until(() -> List.of(first, second)
-                    .stream()
-                    .allMatch((member) -> member.workers.running().size() == CHILDREN));
+            await().until(() -> List.of(first, second)
+                .stream()
+                .allMatch((member) -> member.workers.running().size() == CHILDREN));
             for (int i = 0; i < CHILDREN; i++) {
                 tally(first, i).count();
                 tally(second, i).count();
@@ -127,10 +124,10 @@ class CallsToReplicasClusterTest {
             }
             ProcessHubTemplate hub = hubs.members().getFirst().template;
             hub.start(ChildSpec.of("s", "standby", null)).get(30, TimeUnit.SECONDS).orThrow();
-            await().atMost(SOON).until(() -> hub.find("s").orElseThrow().claims().size() == 2);
+            await().until(() -> hub.find("s").orElseThrow().claims().size() == 2);
             MemberId active = hub.activeReplica("s").map(Claim::member).orElseThrow();
             for (TestMember asking : hubs.members()) {
-                await().atMost(SOON)
+                await()
                     // The call may arrive before the replica has started.
                     .ignoreException(CompletionException.class)
                     .untilAsserted(() -> assertThat(roles(asking.template.askAll("s", "", Role.class))).hasSize(2)
@@ -145,11 +142,11 @@ class CallsToReplicasClusterTest {
                 .orElseThrow();
             TestMember asking = hubs.members().stream().filter((member) -> member != passive).findFirst().orElseThrow();
             Map<MemberId, CompletableFuture<Role>> answers = asking.template.askAll("s", "wait", Role.class);
-            assertThat(answers.get(active)).succeedsWithin(SOON).isEqualTo(Role.ACTIVE);
-            assertThat(waiting).succeedsWithin(SOON).isEqualTo(Role.PASSIVE);
+            assertThat(answers.get(active)).succeedsWithin(TestApplications.LONG).isEqualTo(Role.ACTIVE);
+            assertThat(waiting).succeedsWithin(TestApplications.LONG).isEqualTo(Role.PASSIVE);
             MemberId lost = passive.id();
             hubs.kill(passive);
-            assertThat(answers.get(lost)).failsWithin(SOON)
+            assertThat(answers.get(lost)).failsWithin(TestApplications.LONG)
                 .withThrowableOfType(ExecutionException.class)
                 .havingCause()
                 .isInstanceOfSatisfying(ChildCallException.class,

@@ -40,8 +40,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests that children resume from their checkpoints, on real Hazelcast members. */
 class CheckpointClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final RestartPolicy FAST = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 100,
             Duration.ofMinutes(1), new RestartPolicy.Backoff(Duration.ofMillis(50), 1, Duration.ofMillis(50), 0));
 
@@ -72,20 +70,19 @@ class CheckpointClusterTest {
     }
 
     private static ChildContext<?> running(TestMember member, String key) {
-        await().atMost(SOON).until(() -> member.workers.running().containsKey(ChildKey.of(key)));
+        await().until(() -> member.workers.running().containsKey(ChildKey.of(key)));
         return Objects.requireNonNull(member.workers.running().get(ChildKey.of(key)));
     }
 
     /** Make the member's only child fail. */
     private static void failAll(TestMember member) {
-        await().atMost(SOON).until(() -> member.workers.running().size() == 1);
+        await().until(() -> member.workers.running().size() == 1);
         member.workers.failAll();
     }
 
     private static void awaitAllWritten(TestMember member) {
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(member.hub.checkpoints().written()).isPositive()
-                .isEqualTo(member.hub.checkpoints().taken()));
+        await().untilAsserted(() -> assertThat(member.hub.checkpoints().written()).isPositive()
+            .isEqualTo(member.hub.checkpoints().taken()));
     }
 
     @Test
@@ -98,10 +95,9 @@ class CheckpointClusterTest {
         assertThat(tally.checkpoint()).isEqualTo(7);
         tally.count();
         failAll(member);
-        await().atMost(SOON).until(() -> this.behavior.runs.get() == 2);
+        await().until(() -> this.behavior.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(7);
-        await().atMost(SOON)
-            .until(() -> member.template.find("a").flatMap(ChildRecord::active).orElseThrow().incarnation() == 2);
+        await().until(() -> member.template.find("a").flatMap(ChildRecord::active).orElseThrow().incarnation() == 2);
     }
 
     @Test
@@ -117,11 +113,11 @@ class CheckpointClusterTest {
             }
         }
         for (TestMember member : this.hubs.members()) {
-            await().atMost(SOON).until(() -> member.workers.running().size() > 0);
+            await().until(() -> member.workers.running().size() > 0);
         }
         int held = second.workers.running().size();
         assertThat(held).isBetween(1, 39);
-        await().atMost(SOON).untilAsserted(() -> assertThat(counts(first, keys)).containsOnly(3L));
+        await().untilAsserted(() -> assertThat(counts(first, keys)).containsOnly(3L));
         this.hubs.awaitBackups();
         this.hubs.kill(second);
         this.hubs.awaitRunning(40);
@@ -160,7 +156,7 @@ class CheckpointClusterTest {
         assertThat(zombie.isActive()).isTrue();
         tally.count();
         tally.checkpoint();
-        await().atMost(SOON).until(() -> !zombie.isActive());
+        await().until(() -> !zombie.isActive());
         assertThat(member.hub.checkpoints().refused()).isEqualTo(1);
         assertThat(counts(member, List.of("z"))).containsExactly(1L);
     }
@@ -176,13 +172,12 @@ class CheckpointClusterTest {
         StateClaim forgotten = new StateClaim(row.key(), row.startId(), row.epoch() + 5_000);
         resultOf(store.open(forgotten));
         failAll(member);
-        await().atMost(SOON)
-            .until(() -> member.template.find("z").orElseThrow().epoch() > forgotten.epoch()
-                    && member.workers.running().containsKey(row.key()));
+        await().until(() -> member.template.find("z").orElseThrow().epoch() > forgotten.epoch()
+                && member.workers.running().containsKey(row.key()));
         assertThat(tally.value()).isEqualTo(1);
         tally.count();
         tally.checkpoint();
-        await().atMost(SOON).until(() -> counts(member, List.of("z")).equals(List.of(2L)));
+        await().until(() -> counts(member, List.of("z")).equals(List.of(2L)));
     }
 
     @Test
@@ -190,9 +185,9 @@ class CheckpointClusterTest {
         TestMember member = join();
         join();
         startAndCheckpointOne(member, "s");
-        await().atMost(SOON).until(() -> counts(member, List.of("s")).equals(List.of(1L)));
+        await().until(() -> counts(member, List.of("s")).equals(List.of(1L)));
         member.template.stop("s").get(30, TimeUnit.SECONDS).orThrow();
-        await().atMost(SOON).until(() -> member.instance.getMap(HazelcastConfigs.statesName("test")).isEmpty());
+        await().until(() -> member.instance.getMap(HazelcastConfigs.statesName("test")).isEmpty());
         assertThat(start(member, "s").value()).isZero();
     }
 
@@ -232,7 +227,7 @@ class CheckpointClusterTest {
         assertThat(tally.checkpointUnserializable()).startsWith("state of child 'a': " + Tally.Count.class.getName())
             .contains("cannot be serialized", "nobody may read this");
         failAll(member);
-        await().atMost(SOON).until(() -> this.behavior.runs.get() == 2);
+        await().until(() -> this.behavior.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(1);
     }
 
@@ -262,12 +257,12 @@ class CheckpointClusterTest {
         for (int i = 1; i <= 20_000; i++) {
             child.checkpoint(new Tally.Count(i, null));
         }
-        await().atMost(SOON).until(() -> counts(member, List.of("busy")).equals(List.of(20_000L)));
+        await().until(() -> counts(member, List.of("busy")).equals(List.of(20_000L)));
         CheckpointCounts counts = member.hub.checkpoints();
         assertThat(counts.taken()).isEqualTo(20_000);
         assertThat(counts.written()).isLessThan(20_000).isPositive();
         failAll(member);
-        await().atMost(SOON).until(() -> this.behavior.runs.get() == 2);
+        await().until(() -> this.behavior.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(20_000);
     }
 
@@ -280,20 +275,20 @@ class CheckpointClusterTest {
         for (int i = 0; i < 100; i++) {
             start(member, "t" + i);
         }
-        await().atMost(SOON).until(() -> member.workers.running().size() == 100);
+        await().until(() -> member.workers.running().size() == 100);
         slow.hold();
         member.workers.running().values().forEach((child) -> child.checkpoint(new Tally.Count(3, null)));
         start(member, "waits");
         List<ChildSpec> others = IntStream.range(0, 100).mapToObj((i) -> ChildSpec.of("o" + i, "idle", null)).toList();
         member.template.startAll(others).get(30, TimeUnit.SECONDS).orThrow();
-        await().atMost(SOON).until(() -> member.workers.running().size() == 200);
+        await().until(() -> member.workers.running().size() == 200);
         member.template.stopAll(others.stream().map((spec) -> spec.key().value()).toList())
             .get(30, TimeUnit.SECONDS)
             .orThrow();
         assertThat(member.hub.checkpoints().written()).isZero();
         slow.release();
-        await().atMost(SOON).until(() -> member.hub.checkpoints().written() == 100);
-        await().atMost(SOON).until(() -> member.workers.running().containsKey(ChildKey.of("waits")));
+        await().until(() -> member.hub.checkpoints().written() == 100);
+        await().until(() -> member.workers.running().containsKey(ChildKey.of("waits")));
     }
 
     @Test
@@ -307,12 +302,11 @@ class CheckpointClusterTest {
         failing.fail(true);
         tally.checkpoint();
         failAll(member);
-        await().atMost(SOON)
-            .until(() -> member.template.find("a").flatMap(ChildRecord::active).orElseThrow().incarnation() == 2);
+        await().until(() -> member.template.find("a").flatMap(ChildRecord::active).orElseThrow().incarnation() == 2);
         failing.fail(false);
-        await().atMost(SOON).until(() -> this.behavior.runs.get() == 2);
+        await().until(() -> this.behavior.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(1);
-        await().atMost(SOON).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             StoredState state = failing.find(ChildKey.of("a"));
             assertThat(state).isNotNull();
             assertThat(Objects.requireNonNull(state).bytes()).isNotNull();

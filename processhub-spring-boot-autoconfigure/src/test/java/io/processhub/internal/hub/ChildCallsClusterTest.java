@@ -212,10 +212,9 @@ class ChildCallsClusterTest {
     @Test
     void callToParkedChildFailsWithItsError() throws Exception {
         start(List.of(ChildSpec.of("doomed", "doomed", null)));
-        await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(failure(caller().template.tell("doomed", "hello")))
-                .hasMessageContaining("IllegalStateException: never")
-                .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.PARKED)));
+        await().untilAsserted(() -> assertThat(failure(caller().template.tell("doomed", "hello")))
+            .hasMessageContaining("IllegalStateException: never")
+            .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.PARKED)));
     }
 
     @Test
@@ -230,8 +229,7 @@ class ChildCallsClusterTest {
     @Test
     void callsToOneChildRunOneAtATimeUnlessItIsConcurrent() throws Exception {
         start(List.of(ChildSpec.of("parallel", "parallel", null)));
-        await().atMost(Duration.ofSeconds(30))
-            .until(() -> HUBS.members().stream().allMatch((member) -> member.template.find("parallel").isPresent()));
+        await().until(() -> HUBS.members().stream().allMatch((member) -> member.template.find("parallel").isPresent()));
         assertThat(crowd("k1")).isEqualTo(1);
         assertThat(crowd("parallel")).isGreaterThan(1);
     }

@@ -25,8 +25,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests one or two members whose voter set is decided by a database. */
 class DatabaseArbiterClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final int CHILDREN = 50;
 
     private final Supplier<Arbiter> database = H2Databases.arbiters("test");
@@ -60,7 +58,7 @@ class DatabaseArbiterClusterTest {
             hubs.awaitRunning(CHILDREN);
             hubs.leave(third);
             TestMember next = hubs.join();
-            await().atMost(SOON).until(() -> next.hub.quorum().held());
+            await().until(() -> next.hub.quorum().held());
             next.template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
             hubs.awaitRunning(CHILDREN);
         }
@@ -79,10 +77,10 @@ class DatabaseArbiterClusterTest {
             first.events.clear();
             this.databaseDown = true;
             // Wait longer than any lease lasts.
-            await().during(Duration.ofSeconds(3)).atMost(SOON).until(() -> hubs.running().size() == CHILDREN);
+            await().during(Duration.ofSeconds(3)).until(() -> hubs.running().size() == CHILDREN);
             assertThat(first.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance);
             hubs.kill(second);
-            await().atMost(SOON).until(() -> !first.hub.quorum().held() && first.workers.running().isEmpty());
+            await().until(() -> !first.hub.quorum().held() && first.workers.running().isEmpty());
             assertThat(meters.get("processhub.arbiter").gauge().value()).isZero();
             this.databaseDown = false;
             hubs.awaitRunning(CHILDREN);
@@ -91,7 +89,7 @@ class DatabaseArbiterClusterTest {
     }
 
     private static void awaitVotes(TestHubs hubs) {
-        await().atMost(SOON).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+        await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
     }
 
 }

@@ -21,8 +21,6 @@ class DeferredMigrationClusterTest {
 
     private static final int CHILDREN = 24;
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private final Tally.Behavior behavior = new Tally.Behavior();
 
     /** A migration strategy with a short retry interval and a short deferral limit. */
@@ -70,7 +68,7 @@ class DeferredMigrationClusterTest {
                 .orThrow();
             IntStream.range(0, CHILDREN).forEach((i) -> tally(first, i).count());
             TestMember second = join(hubs);
-            await().atMost(SOON).until(() -> second.workers.running().size() > 3);
+            await().until(() -> second.workers.running().size() > 3);
             hubs.awaitRunning(CHILDREN);
             int moved = second.workers.running().size();
             assertThat(first.events.stream()

@@ -66,7 +66,7 @@ class DistributionStrategiesClusterTest {
      */
     private static void awaitMaxShare(TestHubs hubs, long bound) {
         hubs.awaitRunning(1200);
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<MemberId, Long> shares = shares(hubs.running());
             assertThat(shares.values().stream().mapToLong(Long::longValue).sum()).isEqualTo(1200);
             assertThat(Collections.max(shares.values())).isLessThanOrEqualTo(bound);
@@ -89,13 +89,11 @@ class DistributionStrategiesClusterTest {
             hubs.join();
             assertThat(hubs.awaitRunning(2)).containsEntry(ChildKey.of("c1"), second.id());
             hubs.kill(second);
-            await().atMost(Duration.ofSeconds(60))
-                .until(() -> first.template.find("c1").filter(ChildRecord::isPending).isPresent());
+            await().until(() -> first.template.find("c1").filter(ChildRecord::isPending).isPresent());
             assertThat(hubs.running()).containsOnlyKeys(ChildKey.of("c0"));
             TestMember again = hubs.join();
             assertThat(again.hub.localMember().name()).isEqualTo(name);
-            await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(hubs.running()).containsEntry(ChildKey.of("c1"), again.id()));
+            await().untilAsserted(() -> assertThat(hubs.running()).containsEntry(ChildKey.of("c1"), again.id()));
         }
     }
 
@@ -144,14 +142,12 @@ class DistributionStrategiesClusterTest {
             TestMember first = hubs.join();
             hubs.join();
             hubs.join();
-            await().atMost(Duration.ofSeconds(60))
-                .until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 3)));
+            await().until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 3)));
             first.template.startAll(idle(0, 600)).get(30, TimeUnit.SECONDS).orThrow();
             Map<ChildKey, MemberId> before = hubs.awaitRunning(600);
             assertThat(shares(before).values()).hasSize(3).allSatisfy((share) -> assertThat(share).isGreaterThan(20));
             hubs.join();
-            await().atMost(Duration.ofSeconds(60))
-                .until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 4)));
+            await().until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 4)));
             assertThat(hubs.awaitRunning(600)).isEqualTo(before);
             TestMember victim = hubs.members().get(1);
             hubs.kill(victim);

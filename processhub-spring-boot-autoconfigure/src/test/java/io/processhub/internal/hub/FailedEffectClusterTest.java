@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildSpec;
@@ -19,7 +18,7 @@ class FailedEffectClusterTest {
             member.workers.failNextThread();
             member.template
                 .startAll(IntStream.range(0, 5).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList());
-            await().atMost(Duration.ofSeconds(30)).until(() -> member.workers.running().size() == 5);
+            await().until(() -> member.workers.running().size() == 5);
         }
     }
 

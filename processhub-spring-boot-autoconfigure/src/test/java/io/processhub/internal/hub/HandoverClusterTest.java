@@ -46,8 +46,6 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class HandoverClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private static final int CHILDREN = 24;
 
     private final TestHubs hubs = new TestHubs(new HotSwap(true));
@@ -114,8 +112,8 @@ class HandoverClusterTest {
     void migratedChildrenKeepTheirStateAndUsePrewarmedBeans() throws Exception {
         TestMember first = counting();
         TestMember second = join(this.targetBehavior);
-        await().atMost(SOON).until(() -> second.workers.running().size() > 3);
-        await().atMost(SOON).until(() -> !first.template.isLocked());
+        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> !first.template.isLocked());
         Map<ChildKey, ?> after = this.hubs.awaitRunning(CHILDREN);
         assertThat(after).hasSize(CHILDREN);
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
@@ -147,8 +145,8 @@ class HandoverClusterTest {
         for (CompletableFuture<?> caller : callers) {
             caller.get(60, TimeUnit.SECONDS);
         }
-        await().atMost(SOON).until(() -> second.workers.running().size() > 3);
-        await().atMost(SOON).until(() -> !first.template.isLocked());
+        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> !first.template.isLocked());
         this.hubs.awaitRunning(CHILDREN);
         assertThat(counts(first)).isEqualTo(zeroTo(CHILDREN).stream().map((count) -> count + calls).toList());
     }
@@ -163,7 +161,7 @@ class HandoverClusterTest {
         Map<ChildKey, Claim> claims = claims(first);
         this.behavior.export = how;
         TestMember second = join(this.targetBehavior);
-        await().atMost(SOON).until(() -> handovers(first).size() > 3);
+        await().until(() -> handovers(first).size() > 3);
         List<HandoverDelivered> refused = handovers(first);
         assertThat(refused).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
@@ -172,15 +170,14 @@ class HandoverClusterTest {
                     + "; the child stays on this member (processhub.migration.hot-swap.on-handover-failure): "
                     + LogText.inLine(String.valueOf(event.reason())));
         });
-        await().atMost(SOON)
+        await()
             .untilAsserted(() -> assertThat(events(first, MigrationDeferred.class)).extracting(MigrationDeferred::key)
                 .containsAll(refused.stream().map(HandoverDelivered::key).toList()));
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(first.workers.running()).containsExactlyInAnyOrderEntriesOf(before));
+        await().untilAsserted(() -> assertThat(first.workers.running()).containsExactlyInAnyOrderEntriesOf(before));
         assertThat(second.workers.running()).isEmpty();
         assertThat(this.behavior.built.get()).as("no bean was recreated").isEqualTo(CHILDREN);
-        await().atMost(SOON).until(() -> before.values().stream().allMatch(ChildContext::isActive));
+        await().until(() -> before.values().stream().allMatch(ChildContext::isActive));
         assertThat(claims(first)).isEqualTo(claims);
         assertThat(tally(second, 0).count()).isEqualTo(1);
     }
@@ -212,7 +209,7 @@ class HandoverClusterTest {
         TestMember first = counting();
         failing.fail(true);
         join(this.targetBehavior);
-        await().atMost(SOON).until(() -> handovers(first).size() > 3);
+        await().until(() -> handovers(first).size() > 3);
         assertThat(handovers(first)).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).isEqualTo("the state was not written within 300 ms");
@@ -231,8 +228,8 @@ class HandoverClusterTest {
         }
         this.behavior.export = Tally.Export.THROWS;
         TestMember second = join(this.targetBehavior);
-        await().atMost(SOON).until(() -> second.workers.running().size() > 3);
-        await().atMost(SOON).until(() -> !first.template.isLocked());
+        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> !first.template.isLocked());
         this.hubs.awaitRunning(CHILDREN);
         Set<ChildKey> moved = second.workers.running().keySet();
         assertThat(handovers(first)).extracting(HandoverDelivered::outcome)
@@ -250,8 +247,8 @@ class HandoverClusterTest {
             tally(first, i).checkpoint();
         }
         TestMember second = join(this.targetBehavior);
-        await().atMost(SOON).until(() -> second.workers.running().size() > 3);
-        await().atMost(SOON).until(() -> !first.template.isLocked());
+        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> !first.template.isLocked());
         Set<ChildKey> moved = this.hubs.awaitRunning(CHILDREN).keySet();
         assertThat(moved).hasSize(CHILDREN);
         int left = first.workers.running().size();
@@ -268,7 +265,7 @@ class HandoverClusterTest {
         TestMember first = counting();
         this.behavior.ready = false;
         TestMember second = join(this.targetBehavior);
-        await().atMost(SOON).until(() -> events(first, MigrationDeferred.class).size() > 3);
+        await().until(() -> events(first, MigrationDeferred.class).size() > 3);
         assertThat(events(first, MigrationDeferred.class))
             .allSatisfy((event) -> assertThat(event.reason()).isEqualTo("it is not ready to move"));
         assertThat(second.workers.running()).isEmpty();

@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +31,6 @@ class HealingClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     @RegisterExtension
     final MockNetwork network = new MockNetwork(3);
 
@@ -51,7 +48,7 @@ class HealingClusterTest {
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
             others.forEach((member) -> this.network.disconnect(member.instance, alone.instance));
-            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(alone.workers.running()).hasSize(CHILDREN);
                 assertThat(runningOn(others)).isEqualTo(CHILDREN);
             });
@@ -59,7 +56,7 @@ class HealingClusterTest {
             first.template.startAll(children("others")).get().orThrow();
 
             others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
-            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.hub.members()).hasSize(3));
                 assertThat(runningOn(hubs.members())).isEqualTo(3 * CHILDREN);
             });
@@ -74,24 +71,23 @@ class HealingClusterTest {
                 hubs.join(this.network.start(), new TestChildTypes());
             }
             TestMember first = hubs.members().getFirst();
-            await().atMost(SOON).until(() -> first.hub.quorum().held());
+            await().until(() -> first.hub.quorum().held());
             first.template.startAll(children("before")).get().orThrow();
             hubs.awaitRunning(CHILDREN);
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
             others.forEach((member) -> this.network.disconnect(member.instance, alone.instance));
-            await().atMost(SOON).until(() -> alone.workers.running().isEmpty());
+            await().until(() -> alone.workers.running().isEmpty());
             assertThatExceptionOfType(NoQuorumException.class)
                 .isThrownBy(() -> alone.template.startAll(children("alone")));
-            await().atMost(SOON).until(() -> runningOn(others) == CHILDREN);
+            await().until(() -> runningOn(others) == CHILDREN);
             first.template.startAll(children("others")).get().orThrow();
-            await().atMost(SOON).until(() -> runningOn(others) == 2 * CHILDREN);
+            await().until(() -> runningOn(others) == 2 * CHILDREN);
             Map<ChildKey, Claim> before = claims(first);
             others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
-            await().atMost(SOON)
-                .until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
+            await().until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
             hubs.awaitRunning(2 * CHILDREN);
-            await().atMost(SOON).until(() -> alone.hub.quorum().held() && !alone.workers.running().isEmpty());
+            await().until(() -> alone.hub.quorum().held() && !alone.workers.running().isEmpty());
             claims(first).forEach((key, after) -> assertNotDisplaced(key, before.get(key), after, alone));
         }
     }

@@ -13,6 +13,7 @@ import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
 import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests many continuously working children while members join and leave gracefully. */
 class HotSwapClusterTest {
-
-    private static final Duration LONG = Duration.ofSeconds(120);
 
     private final SequenceChecker witness = new SequenceChecker();
 
@@ -41,7 +40,7 @@ class HotSwapClusterTest {
                     StartOptions.defaults().timeout(Duration.ofSeconds(60)))
             .get(60, TimeUnit.SECONDS)
             .orThrow();
-        hubs.awaitRunning(children, LONG);
+        hubs.awaitRunning(children, TestApplications.LONG);
         return joined;
     }
 
@@ -67,8 +66,8 @@ class HotSwapClusterTest {
             Duration interval = Duration.ofMillis(100);
             start(hubs, 2, 1000, interval);
             TestMember newcomer = join(hubs, interval);
-            await().atMost(LONG).until(() -> newcomer.workers.running().size() > 200);
-            hubs.awaitRunning(1000, LONG);
+            await().until(() -> newcomer.workers.running().size() > 200);
+            hubs.awaitRunning(1000, TestApplications.LONG);
             print("join, 1,000 children", this.witness.pauses());
             assertThat(this.witness.violations()).isEmpty();
         }
@@ -81,19 +80,19 @@ class HotSwapClusterTest {
             Duration interval = Duration.ofSeconds(1);
             List<TestMember> members = start(hubs, 3, children, interval);
             TestMember fourth = join(hubs, interval);
-            await().atMost(LONG).until(() -> fourth.workers.running().size() > children / 8);
-            hubs.awaitRunning(children, LONG);
+            await().until(() -> fourth.workers.running().size() > children / 8);
+            hubs.awaitRunning(children, TestApplications.LONG);
             hubs.leave(fourth);
-            hubs.awaitRunning(children, LONG);
+            hubs.awaitRunning(children, TestApplications.LONG);
             for (TestMember old : members) {
                 TestMember fresh = join(hubs, interval);
-                await().atMost(LONG).until(() -> fresh.workers.running().size() > children / 8);
-                hubs.awaitRunning(children, LONG);
+                await().until(() -> fresh.workers.running().size() > children / 8);
+                hubs.awaitRunning(children, TestApplications.LONG);
                 hubs.leave(old);
-                hubs.awaitRunning(children, LONG);
+                hubs.awaitRunning(children, TestApplications.LONG);
             }
             long least = 3;
-            await().atMost(LONG).until(() -> this.witness.childrenThatReached(least) == children);
+            await().until(() -> this.witness.childrenThatReached(least) == children);
             print(children + " children, all members replaced", this.witness.pauses());
             assertThat(this.witness.violations()).isEmpty();
         }
@@ -110,7 +109,7 @@ class HotSwapClusterTest {
                 .get(120, TimeUnit.SECONDS);
             System.out.printf("two of three members with %d children drained in %d ms%n", children,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis());
-            await().atMost(LONG).until(() -> members.getFirst().workers.running().size() == children);
+            await().until(() -> members.getFirst().workers.running().size() == children);
             print("two drained at once", this.witness.pauses());
             assertThat(this.witness.violations()).isEmpty();
         }
@@ -126,7 +125,7 @@ class HotSwapClusterTest {
             hubs.leave(members.getLast());
             System.out.printf("a member with %d children left in %d ms%n", leaving,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis());
-            await().atMost(LONG).until(() -> members.getFirst().workers.running().size() == children);
+            await().until(() -> members.getFirst().workers.running().size() == children);
             print("leave with half of " + children + " children", this.witness.pauses());
             assertThat(leaving).isGreaterThan(children * 2 / 5);
             assertThat(this.witness.violations()).isEmpty();
@@ -140,11 +139,10 @@ class HotSwapClusterTest {
             start(hubs, 1, children, Duration.ofSeconds(10));
             for (int i = 0; i < 3; i++) {
                 TestMember newcomer = join(hubs, Duration.ofSeconds(10));
-                await().atMost(LONG).until(() -> newcomer.workers.running().size() > 50);
+                await().until(() -> newcomer.workers.running().size() > 50);
                 // Without handover, a child runs twice while it migrates.
-                await().atMost(LONG)
-                    .until(() -> hubs.members().stream().noneMatch((member) -> member.template.isLocked()));
-                hubs.awaitRunning(children, LONG);
+                await().until(() -> hubs.members().stream().noneMatch((member) -> member.template.isLocked()));
+                hubs.awaitRunning(children, TestApplications.LONG);
             }
             assertThat(hubs.running()).hasSize(children);
             // A child whose thread was descheduled just before it started also counts as

@@ -17,6 +17,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.Test;
@@ -35,8 +36,6 @@ class HubRestartClusterTest {
 
     private static final int CHILDREN = 100;
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private static List<ChildSpec> children() {
@@ -54,20 +53,19 @@ class HubRestartClusterTest {
             TestHubs.TestMember first = hubs.join();
             TestHubs.TestMember second = hubs.join();
             hubs.join();
-            await().atMost(SOON)
-                .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
             first.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             MemberId before = second.id();
             second.hub.stop(STOP_TIMEOUT);
             assertThat(second.workers.running()).isEmpty();
-            await().atMost(SOON).until(() -> first.template.members().size() == 2);
-            await().atMost(SOON).until(() -> hubs.running().size() == CHILDREN);
+            await().until(() -> first.template.members().size() == 2);
+            await().until(() -> hubs.running().size() == CHILDREN);
             second.hub.start();
             hubs.awaitMembers(3);
             assertThat(second.id()).isNotEqualTo(before);
-            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN, SOON);
-            await().atMost(SOON).until(() -> !second.workers.running().isEmpty());
+            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            await().until(() -> !second.workers.running().isEmpty());
             assertThat(running.values()).doesNotContain(before);
         }
     }
@@ -77,7 +75,7 @@ class HubRestartClusterTest {
     void singleMemberRestartsItsChildren(PartitionToleranceStrategy tolerance) throws Exception {
         try (TestHubs hubs = new TestHubs(tolerance)) {
             TestHubs.TestMember only = hubs.join();
-            await().atMost(SOON).until(() -> only.template.quorum().held());
+            await().until(() -> only.template.quorum().held());
             only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
             long epoch = only.template.find("c1").orElseThrow().epoch();
             only.template.stop("c0").get(60, TimeUnit.SECONDS).orThrow();
@@ -86,7 +84,7 @@ class HubRestartClusterTest {
                 assertThat(only.workers.running()).isEmpty();
                 only.hub.start();
                 assertThat(only.template.children()).hasSize(CHILDREN - 1);
-                hubs.awaitRunning(CHILDREN - 1, SOON);
+                hubs.awaitRunning(CHILDREN - 1, TestApplications.LONG);
             }
             assertThat(only.template.find("c1").orElseThrow().epoch()).isGreaterThan(epoch);
             assertThat(only.template.find("c0")).isEmpty();
@@ -103,7 +101,7 @@ class HubRestartClusterTest {
                 only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
                 only.hub.stop(STOP_TIMEOUT);
                 only.hub.start();
-                hubs.awaitRunning(CHILDREN, SOON);
+                hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             }
             finally {
                 bystander.shutdown();
@@ -117,10 +115,10 @@ class HubRestartClusterTest {
             TestHubs.TestMember first = hubs.join();
             TestHubs.TestMember second = hubs.join();
             first.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             second.hub.stop(Duration.ZERO);
-            await().atMost(SOON).until(() -> first.workers.running().size() == CHILDREN);
-            await().atMost(SOON).until(() -> first.template.members().size() == 1);
+            await().until(() -> first.workers.running().size() == CHILDREN);
+            await().until(() -> first.template.members().size() == 1);
         }
     }
 
@@ -129,7 +127,7 @@ class HubRestartClusterTest {
         try (TestHubs hubs = new TestHubs()) {
             TestHubs.TestMember only = hubs.join();
             only.kill();
-            await().atMost(SOON).until(() -> only.hub.endedBecause().isPresent());
+            await().until(() -> only.hub.endedBecause().isPresent());
             only.hub.stop(Duration.ofMillis(1));
             assertThatIllegalStateException().isThrownBy(only.hub::start)
                 .withMessageContaining("it lost its cluster")
@@ -149,7 +147,7 @@ class HubRestartClusterTest {
             only.hub.stop(STOP_TIMEOUT);
             assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(tally::value);
             only.hub.start();
-            await().atMost(SOON).until(() -> only.workers.running().size() == 1);
+            await().until(() -> only.workers.running().size() == 1);
             assertThat(tally.value()).isEqualTo(1);
         }
     }
@@ -165,17 +163,17 @@ class HubRestartClusterTest {
                 Thread.sleep(Long.MAX_VALUE);
             }));
             only.template.start(ChildSpec.of("s", "stubborn", null)).get(60, TimeUnit.SECONDS).orThrow();
-            await().atMost(SOON).until(() -> only.workers.running().size() == 1);
+            await().until(() -> only.workers.running().size() == 1);
             only.hub.stop(Duration.ZERO);
             assertThatIllegalStateException().isThrownBy(only.hub::start)
                 .withMessageContaining("until these children have stopped: [s]");
             mayEnd.countDown();
-            await().atMost(SOON).until(() -> only.workers.running().isEmpty());
-            await().atMost(SOON).ignoreExceptions().until(() -> {
+            await().until(() -> only.workers.running().isEmpty());
+            await().ignoreExceptions().until(() -> {
                 only.hub.start();
                 return true;
             });
-            hubs.awaitRunning(1, SOON);
+            hubs.awaitRunning(1, TestApplications.LONG);
         }
     }
 

@@ -41,8 +41,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests checkpoints that are taken after the member's lease has expired. */
 class LateCheckpointClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private static final ChildKey KEY = ChildKey.of("a");
 
     private final Checkpoints checkpoints = new Checkpoints(new StateSettings(new MemoryStateStore(),
@@ -108,7 +106,7 @@ class LateCheckpointClusterTest {
                 new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
             TestMember member = hubs.join("late", (_) -> new CheckpointOnStop(begun));
             TestMember other = hubs.join();
-            await().atMost(SOON).until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((one) -> one.hub)));
+            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((one) -> one.hub)));
             member.template
                 .startAll(List.of(ChildSpec.of("a", "late", null)),
                         StartOptions.defaults().mapping("a", List.of(member.hub.localMember().name())))
@@ -116,7 +114,7 @@ class LateCheckpointClusterTest {
                 .orThrow();
             assertThat(begun.poll(30, TimeUnit.SECONDS)).isZero();
             hubs.kill(other);
-            await().atMost(SOON).until(() -> !member.hub.quorum().held());
+            await().until(() -> !member.hub.quorum().held());
             hubs.join();
             assertThat(begun.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
         }

@@ -227,9 +227,9 @@ class LocalHubClusterTest {
                 .mapToObj((i) -> ChildSpec.of("s" + i, (i % 10 == 0) ? "doomed" : "recovers", null))
                 .toList();
             get(java.util.Objects.requireNonNull(first).template.startAll(specs)).orThrow();
-            await().atMost(Duration.ofSeconds(60)).until(() -> hubs.running().size() == 900);
+            await().until(() -> hubs.running().size() == 900);
             for (TestMember member : hubs.members()) {
-                await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     assertStormIsOver(member);
                     Map<ChildKey, MemberId> running = hubs.running();
                     assertThat(running).hasSize(900);

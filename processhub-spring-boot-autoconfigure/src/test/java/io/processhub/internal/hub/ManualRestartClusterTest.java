@@ -91,7 +91,7 @@ class ManualRestartClusterTest {
     }
 
     private static void awaitState(TestMember member, String id, Claim.State state, int incarnation) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Claim claim = member.template.find(id).orElseThrow().claims().getFirst();
             assertThat(claim.state()).isEqualTo(state);
             assertThat(claim.incarnation()).isEqualTo(incarnation);

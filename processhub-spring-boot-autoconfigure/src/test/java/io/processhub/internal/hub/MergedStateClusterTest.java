@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,8 +28,6 @@ import static org.awaitility.Awaitility.await;
 class MergedStateClusterTest {
 
     private static final int CHILDREN = 20;
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @RegisterExtension
     final MockNetwork network = new MockNetwork(2);
@@ -126,19 +123,18 @@ class MergedStateClusterTest {
             hubs.awaitRunning(CHILDREN);
             teachAll(left, "before");
             this.network.disconnect(left.instance, right.instance);
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(hubs.members())
-                    .allSatisfy((member) -> assertThat(member.workers.running()).hasSize(CHILDREN)));
+            await().untilAsserted(() -> assertThat(hubs.members())
+                .allSatisfy((member) -> assertThat(member.workers.running()).hasSize(CHILDREN)));
             teachAll(left, "left");
             teachAll(right, "right");
             this.network.reconnect(left.instance, right.instance);
-            await().atMost(SOON).until(() -> left.hub.members().size() == 2 && right.hub.members().size() == 2);
+            await().until(() -> left.hub.members().size() == 2 && right.hub.members().size() == 2);
             hubs.awaitRunning(CHILDREN);
             assertAllKnown(left);
             int built = built(hubs);
             left.workers.failAll();
             right.workers.failAll();
-            await().atMost(SOON).until(() -> built(hubs) >= built + CHILDREN);
+            await().until(() -> built(hubs) >= built + CHILDREN);
             assertAllKnown(right);
         }
     }
@@ -150,9 +146,8 @@ class MergedStateClusterTest {
     private static void assertAllKnown(TestMember asked) {
         for (int i = 0; i < CHILDREN; i++) {
             int number = i;
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(scholar(asked, number).knows()).containsExactlyInAnyOrder("before",
-                        "left", "right"));
+            await().untilAsserted(() -> assertThat(scholar(asked, number).knows()).containsExactlyInAnyOrder("before",
+                    "left", "right"));
         }
     }
 

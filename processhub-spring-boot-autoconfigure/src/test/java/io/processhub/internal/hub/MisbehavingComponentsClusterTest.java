@@ -19,6 +19,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.distribution.ConsistentHashing;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
@@ -42,9 +43,12 @@ class MisbehavingComponentsClusterTest {
                 runs.incrementAndGet();
                 throw new Unprintable();
             }));
-            member.template.start(ChildSpec.of("x", "odd", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("x", "odd", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
             await().until(() -> runs.get() > 1);
-            assertThat(member.template.stop("x").get(10, TimeUnit.SECONDS).errors()).isEmpty();
+            assertThat(member.template.stop("x").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).errors())
+                .isEmpty();
         }
     }
 
@@ -70,9 +74,8 @@ class MisbehavingComponentsClusterTest {
                 .get(30, TimeUnit.SECONDS)
                 .orThrow();
             hubs.join(TestChildTypes::new);
-            await().atMost(Duration.ofSeconds(30))
-                .until(() -> first.events.stream().anyMatch(ProcessHubEvent.ChildrenMigrated.class::isInstance));
-            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            await().until(() -> first.events.stream().anyMatch(ProcessHubEvent.ChildrenMigrated.class::isInstance));
+            await().untilAsserted(() -> {
                 assertThat(first.workers.running()).hasSize(children);
                 assertThat(TestHubs.claims(first).values()).hasSize(children).containsOnly(first.id());
             });
@@ -85,12 +88,14 @@ class MisbehavingComponentsClusterTest {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join(() -> new TestChildTypes().slowToBuild("slow", ready));
             member.template.startAll(List.of(ChildSpec.of("a", "slow", null), ChildSpec.of("b", "slow", null)))
-                .get(10, TimeUnit.SECONDS)
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
                 .orThrow();
-            member.template.start(ChildSpec.of("x", "idle", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("x", "idle", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
             await().until(() -> member.workers.running().size() == 1);
             await().until(() -> stateOf(member, "a") == Claim.State.STARTING);
-            member.template.stop("b").get(10, TimeUnit.SECONDS).orThrow();
+            member.template.stop("b").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).orThrow();
             ready.complete(null);
             await().until(() -> stateOf(member, "a") == Claim.State.RUNNING);
             hubs.awaitRunning(2);
@@ -109,7 +114,9 @@ class MisbehavingComponentsClusterTest {
             TestMember member = hubs.join(() -> new TestChildTypes().with("odd", (child) -> {
                 throw new IllegalStateException("outside", new IllegalArgumentException("inside"));
             }));
-            member.template.start(ChildSpec.of("x", "odd", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("x", "odd", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
             await()
                 .untilAsserted(() -> assertThat(member.template.find("x").orElseThrow().active().orElseThrow().error())
                     .contains("IllegalArgumentException: inside"));
@@ -127,16 +134,21 @@ class MisbehavingComponentsClusterTest {
                 child.sleep(Duration.ofMillis(200));
                 throw new IllegalStateException("boom");
             }));
-            member.template.start(ChildSpec.of("before", "counted", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("before", "counted", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
             failure.set(anError ? new StackOverflowError() : new IllegalStateException("broken"));
-            StartResult refused = member.template.start(ChildSpec.of("x", "idle", null)).get(10, TimeUnit.SECONDS);
+            StartResult refused = member.template.start(ChildSpec.of("x", "idle", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS);
             assertThat(refused.errors()).singleElement()
                 .isInstanceOfSatisfying(ChildError.Refused.class,
                         (error) -> assertThat(error.reason()).contains("distribution strategy failed"));
             int before = runs.get();
             await().until(() -> runs.get() > before);
             failure.set(null);
-            member.template.start(ChildSpec.of("x", "idle", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("x", "idle", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
         }
     }
 
@@ -164,7 +176,9 @@ class MisbehavingComponentsClusterTest {
         };
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, odd)) {
             TestMember member = hubs.join();
-            member.template.start(ChildSpec.of("x", "idle", null)).get(10, TimeUnit.SECONDS).orThrow();
+            member.template.start(ChildSpec.of("x", "idle", null))
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
+                .orThrow();
             hubs.awaitRunning(1);
         }
     }
@@ -175,13 +189,14 @@ class MisbehavingComponentsClusterTest {
         try (TestHubs hubs = new TestHubs()) {
             TestMember member = hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
             member.template.startAll(List.of(ChildSpec.of("x", "deaf", null), ChildSpec.of("y", "idle", null)))
-                .get(10, TimeUnit.SECONDS)
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
                 .orThrow();
             hubs.awaitRunning(2);
             CompletableFuture<StopResult> stop = member.template.stop("x");
             hubs.kill(member);
             await().until(() -> !member.hub.isAlive());
-            assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> stop.get(10, TimeUnit.SECONDS))
+            assertThatExceptionOfType(ExecutionException.class)
+                .isThrownBy(() -> stop.get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS))
                 .withCauseInstanceOf(HubNotRunningException.class);
             await().until(() -> member.workers.running().size() == 1);
             release.complete(null);

@@ -86,7 +86,6 @@ class MoveClusterTest {
         MemberId here = holder(members.getFirst(), "t0");
         // Wait long enough for two full synchronizations between all members.
         await().during(SYNC_INTERVAL.multipliedBy(2).plusSeconds(1))
-            .atMost(Duration.ofSeconds(60))
             .until(() -> holder(members.getFirst(), "t0").equals(here));
         this.hubs.leave(members.getLast());
         this.hubs.awaitRunning(CHILDREN);
@@ -119,8 +118,7 @@ class MoveClusterTest {
         assertThat(drained.workers.running()).isEmpty();
         assertThat(drained.template.isAlive()).isFalse();
         assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> drained.template.stop("t0"));
-        await().atMost(Duration.ofSeconds(30))
-            .until(() -> first.workers.running().size() + members.get(1).workers.running().size() == CHILDREN);
+        await().until(() -> first.workers.running().size() + members.get(1).workers.running().size() == CHILDREN);
         for (int i = 0; i < CHILDREN; i++) {
             assertThat(first.template.client(TallyApi.class, "t" + i).value()).isEqualTo(1);
         }

@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,8 +166,7 @@ class PlanClusterTest {
 
     /** Wait until the given number of children have moved and all are running again. */
     private static Map<ChildKey, MemberId> awaitChange(TestHubs hubs, Map<ChildKey, MemberId> before, int moves) {
-        await().atMost(Duration.ofSeconds(40))
-            .until(() -> moved(before, hubs.running()).size() >= moves && hubs.running().size() == CHILDREN);
+        await().until(() -> moved(before, hubs.running()).size() >= moves && hubs.running().size() == CHILDREN);
         return hubs.awaitRunning(CHILDREN);
     }
 

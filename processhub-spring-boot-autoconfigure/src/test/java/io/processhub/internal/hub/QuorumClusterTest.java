@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -26,8 +25,6 @@ import static org.awaitility.Awaitility.await;
  */
 class QuorumClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     @Test
     void registryMapRequiresSameQuorumAsVoterSet() throws Exception {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
@@ -48,9 +45,8 @@ class QuorumClusterTest {
     }
 
     private static void awaitGuards(TestHubs hubs, int required) {
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(hubs.members())
-                .allSatisfy((member) -> assertThat(member.guard).hasToString("MapQuorum(" + required + ")")));
+        await().untilAsserted(() -> assertThat(hubs.members())
+            .allSatisfy((member) -> assertThat(member.guard).hasToString("MapQuorum(" + required + ")")));
     }
 
     @Test
@@ -58,27 +54,24 @@ class QuorumClusterTest {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
-            await().atMost(SOON).until(() -> first.hub.quorum().held());
+            await().until(() -> first.hub.quorum().held());
             start(first, "x");
             hubs.awaitRunning(1);
             hubs.kill(second);
-            await().atMost(SOON).until(() -> !first.hub.quorum().held());
-            await().atMost(SOON).until(() -> first.workers.running().isEmpty());
-            await().atMost(SOON)
-                .until(() -> !first.instance.getSplitBrainProtectionService()
-                    .getSplitBrainProtection("processhub.test.registry")
-                    .hasMinimumSize());
-            await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(first.events).hasAtLeastOneElementOfType(ProcessHubEvent.QuorumLost.class));
+            await().until(() -> !first.hub.quorum().held());
+            await().until(() -> first.workers.running().isEmpty());
+            await().until(() -> !first.instance.getSplitBrainProtectionService()
+                .getSplitBrainProtection("processhub.test.registry")
+                .hasMinimumSize());
+            await().untilAsserted(
+                    () -> assertThat(first.events).hasAtLeastOneElementOfType(ProcessHubEvent.QuorumLost.class));
             assertThat(first.template.isPartitioned()).isTrue();
             assertThat(first.template.find("x")).as("the last known record").isPresent();
             hubs.join();
             hubs.awaitRunning(1);
-            await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(first.events).filteredOn(ProcessHubEvent.QuorumRegained.class::isInstance)
-                            .hasSizeGreaterThan(1));
+            await().untilAsserted(
+                    () -> assertThat(first.events).filteredOn(ProcessHubEvent.QuorumRegained.class::isInstance)
+                        .hasSizeGreaterThan(1));
         }
     }
 
@@ -90,13 +83,12 @@ class QuorumClusterTest {
     void temporaryRejectionByMapNeitherLosesNorFailsChildren() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(1, false))) {
             TestMember member = hubs.join();
-            await().atMost(SOON).until(() -> member.hub.quorum().held());
+            await().until(() -> member.hub.quorum().held());
             start(member, "before");
             member.guard.require(2);
-            await().atMost(SOON)
-                .until(() -> !member.instance.getSplitBrainProtectionService()
-                    .getSplitBrainProtection("processhub.test.registry")
-                    .hasMinimumSize());
+            await().until(() -> !member.instance.getSplitBrainProtectionService()
+                .getSplitBrainProtection("processhub.test.registry")
+                .hasMinimumSize());
             List<ChildSpec> more = IntStream.range(0, 20)
                 .mapToObj((i) -> ChildSpec.of("more-" + i, "idle", null))
                 .toList();
@@ -104,7 +96,7 @@ class QuorumClusterTest {
             member.guard.require(1);
             assertThat(result.get(30, TimeUnit.SECONDS).errors())
                 .allSatisfy((error) -> assertThat(error.message()).contains("registry map"));
-            await().atMost(SOON).until(() -> {
+            await().until(() -> {
                 more.stream()
                     .filter((spec) -> member.template.find(spec.key().value()).isEmpty())
                     .forEach(member.template::start);
@@ -125,7 +117,7 @@ class QuorumClusterTest {
             hubs.awaitRunning(1);
             // Hazelcast makes this call when one of its threads runs out of memory.
             OutOfMemoryErrorDispatcher.onOutOfMemory(new OutOfMemoryError("GC overhead limit exceeded"));
-            await().atMost(SOON).until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
+            await().until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
             assertThat(member.hub.endedBecause()).hasValueSatisfying((why) -> assertThat(why).contains("memory"));
         }
     }
@@ -134,12 +126,12 @@ class QuorumClusterTest {
     void hazelcastTerminationStopsChildrenAndReportsReason() throws Exception {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             TestMember member = hubs.join();
-            await().atMost(SOON).until(() -> member.hub.quorum().held());
+            await().until(() -> member.hub.quorum().held());
             start(member, "x");
             hubs.awaitRunning(1);
             assertThat(member.hub.endedBecause()).isEmpty();
             member.kill();
-            await().atMost(SOON).until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
+            await().until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
             assertThat(member.hub.endedBecause()).hasValue("Hazelcast has shut down");
         }
     }
@@ -149,7 +141,7 @@ class QuorumClusterTest {
      * error result or an exception.
      */
     private static void start(TestMember member, String id) {
-        await().atMost(SOON).ignoreException(NoQuorumException.class).until(() -> {
+        await().ignoreException(NoQuorumException.class).until(() -> {
             StartResult result = member.template.start(ChildSpec.of(id, "idle", null)).get(20, TimeUnit.SECONDS);
             return result.isOk() || member.template.find(id).isPresent();
         });

@@ -76,8 +76,7 @@ class ReplicaChurnClusterTest {
         try (ReplicaHubs hubs = new ReplicaHubs(standby, tolerance)) {
             hubs.disableQuarantine();
             hubs.join(MOST);
-            await().atMost(Duration.ofSeconds(30))
-                .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
             hubs.start(children);
             churn(hubs, length);
             hubs.awaitOnOwners(children);

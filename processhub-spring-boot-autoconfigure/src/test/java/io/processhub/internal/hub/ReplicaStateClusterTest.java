@@ -42,8 +42,6 @@ class ReplicaStateClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);
 
-    private static final Duration LONG = Duration.ofSeconds(60);
-
     @ParameterizedTest
     @MethodSource
     void promotedReplicasContinueCountingAfterDrain(MigrationStrategy migration, Pulse.Mode mode) throws Exception {
@@ -57,7 +55,7 @@ class ReplicaStateClusterTest {
             assertThat(orphaned).hasSizeGreaterThan(CHILDREN / 10);
             hubs.leave(leaving);
             awaitAllCountOn(checker);
-            await().atMost(LONG).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 Map<ChildKey, Claim> now = active(hubs.members().getFirst());
                 assertThat(orphaned).allSatisfy((key, claim) -> assertThat(now.get(key)).as("active replica of %s", key)
                     .satisfies((active) -> assertThat(active.epoch()).isGreaterThan(claim.epoch()))
@@ -83,8 +81,7 @@ class ReplicaStateClusterTest {
             .toList();
         hubs.members().getFirst().template.startAll(specs).get(60, TimeUnit.SECONDS).orThrow();
         for (TestMember member : hubs.members()) {
-            await().atMost(LONG)
-                .until(() -> member.workers.running().size() == CHILDREN && active(member).size() == CHILDREN);
+            await().until(() -> member.workers.running().size() == CHILDREN && active(member).size() == CHILDREN);
         }
         awaitAllCountOn(checker);
     }
@@ -92,9 +89,8 @@ class ReplicaStateClusterTest {
     /** Wait until every child's count has advanced by several numbers. */
     private static void awaitAllCountOn(SequenceChecker checker) {
         Map<ChildKey, Long> before = checker.counts();
-        await().atMost(LONG)
-            .untilAsserted(() -> assertThat(checker.counts()).hasSize(CHILDREN)
-                .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
+        await().untilAsserted(() -> assertThat(checker.counts()).hasSize(CHILDREN)
+            .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
     }
 
     /** Return the active claims in the given member's view. */

@@ -42,8 +42,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests {@link RoleRecorder} with a replica that ends while it is being promoted. */
 class RoleRecorderTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final ChildSpec SPEC = ChildSpec.of("a", "replica", null);
 
     private final RoleRecorder record = new RoleRecorder();
@@ -83,11 +81,10 @@ class RoleRecorderTest {
     void endedReplicaIsNotRecordedAsActive() {
         Claim claim = new Claim(new MemberId("m#1"), 1, Role.PASSIVE, Claim.State.RUNNING, 1, null);
         this.supervisor.start(new Effect.StartChild(SPEC, claim, 7));
-        await().atMost(SOON)
+        await()
             .untilAsserted(() -> assertThat(this.record.roles()).isEqualTo(Map.of(SPEC.key(), List.of(Role.PASSIVE))));
         this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
-        await().atMost(SOON)
-            .until(() -> this.signals.stream().anyMatch(CoordinatorInput.ChildExited.class::isInstance));
+        await().until(() -> this.signals.stream().anyMatch(CoordinatorInput.ChildExited.class::isInstance));
         this.replicas.getFirst().onRole(Role.ACTIVE);
         assertThat(this.record.roles()).isEmpty();
         assertThat(this.record.violations()).isEmpty();

@@ -23,8 +23,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests the rollback of children whose busy owner starts them after the timeout. */
 class RolledBackStartClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final int CHILDREN = 40;
 
     @Test
@@ -32,7 +30,7 @@ class RolledBackStartClusterTest {
         try (ChaosHubs hubs = new ChaosHubs(new Singularity(), new Divergence())) {
             TestMember caller = hubs.join();
             TestMember busy = hubs.join();
-            await().atMost(SOON).until(() -> caller.hub.members().size() == 2);
+            await().until(() -> caller.hub.members().size() == 2);
             CompletableFuture<Void> over = busy.pause.begin();
             StartResult result = caller.template
                 .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "counter", null)).toList(),
@@ -42,13 +40,11 @@ class RolledBackStartClusterTest {
             List<ChildKey> late = result.errors().stream().map((error) -> error.key()).toList();
             assertThat(late).as("children of the busy member").isNotEmpty();
             over.complete(null);
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(late).allSatisfy(
-                        (key) -> assertThat(caller.hub.registry().row(key)).as("%s was started, and stopped again", key)
-                            .matches((row) -> row != null && row.isRemoved() && row.claims().isEmpty())));
+            await().untilAsserted(() -> assertThat(late).allSatisfy(
+                    (key) -> assertThat(caller.hub.registry().row(key)).as("%s was started, and stopped again", key)
+                        .matches((row) -> row != null && row.isRemoved() && row.claims().isEmpty())));
             assertThat(caller.template.children()).extracting(ChildRecord::key).isEmpty();
-            await().atMost(SOON)
-                .until(() -> hubs.members().stream().allMatch((member) -> member.workers.running().isEmpty()));
+            await().until(() -> hubs.members().stream().allMatch((member) -> member.workers.running().isEmpty()));
         }
     }
 

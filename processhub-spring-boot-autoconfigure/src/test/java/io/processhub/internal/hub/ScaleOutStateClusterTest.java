@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,6 +15,7 @@ import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -25,8 +25,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests the state of many children while five members join and one leaves. */
 class ScaleOutStateClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(90);
 
     private static final int CHILDREN = LongRun.size(200, 1000);
 
@@ -50,21 +48,20 @@ class ScaleOutStateClusterTest {
             for (int i = 0; i < 5; i++) {
                 join(hubs);
             }
-            await().atMost(SOON).until(() -> new HashSet<>(hubs.running().values()).size() == 6);
-            await().atMost(SOON).until(() -> first.workers.running().size() < CHILDREN / 4);
-            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN, SOON);
-            await().atMost(SOON).untilAsserted(() -> assertThat(migrated(hubs)).containsAll(elsewhere(running, first)));
+            await().until(() -> new HashSet<>(hubs.running().values()).size() == 6);
+            await().until(() -> first.workers.running().size() < CHILDREN / 4);
+            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            await().untilAsserted(() -> assertThat(migrated(hubs)).containsAll(elsewhere(running, first)));
             assertStates(hubs.members().get(3));
 
             TestMember leaver = hubs.members().get(1);
             Set<ChildKey> held = leaver.workers.running().keySet();
             hubs.leave(leaver);
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             assertThat(leaver.events).hasAtLeastOneElementOfType(ProcessHubEvent.HubStopping.class)
                 .hasAtLeastOneElementOfType(ProcessHubEvent.DrainCompleted.class);
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.events)
-                    .contains(new ProcessHubEvent.MemberLeft(leaver.hub.localMember()))));
+            await().untilAsserted(() -> assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.events)
+                .contains(new ProcessHubEvent.MemberLeft(leaver.hub.localMember()))));
             assertThat(held).isNotEmpty();
             assertStates(hubs.members().getLast());
         }

@@ -14,6 +14,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.LongRun;
 import io.processhub.support.MockNetwork;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +34,6 @@ class ScalingClusterTest {
 
     private static final int CHILDREN = LongRun.size(200, 1000);
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     @RegisterExtension
     final MockNetwork network = new MockNetwork(12);
 
@@ -44,17 +43,16 @@ class ScalingClusterTest {
             join(hubs, 6);
             start(hubs);
             join(hubs, 6);
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             while (hubs.members().size() > 6) {
                 hubs.leave(hubs.members().getLast());
                 assertThat(hubs.members()).noneMatch((member) -> member.template.isPartitioned());
             }
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             assertThat(hubs.members()).allSatisfy(
                     (member) -> assertThat(member.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance));
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(hubs.members())
-                    .allMatch((member) -> member.hub.quorum().equals(new Quorum(true, 6, 0))));
+            await().untilAsserted(() -> assertThat(hubs.members())
+                .allMatch((member) -> member.hub.quorum().equals(new Quorum(true, 6, 0))));
         }
     }
 
@@ -68,7 +66,7 @@ class ScalingClusterTest {
             start(hubs);
             hubs.leave(hubs.members().getLast());
             awaitQuorum(hubs);
-            hubs.awaitRunning(CHILDREN, SOON);
+            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
             hubs.kill(hubs.members().getLast());
             awaitPartitioned(hubs);
         }
@@ -118,7 +116,7 @@ class ScalingClusterTest {
         hubs.members().getFirst().template.startAll(children, StartOptions.defaults().timeout(Duration.ofSeconds(60)))
             .get(60, TimeUnit.SECONDS)
             .orThrow();
-        hubs.awaitRunning(CHILDREN, SOON);
+        hubs.awaitRunning(CHILDREN, TestApplications.LONG);
     }
 
     /** Kill some members and wait until the others run all children. */
@@ -127,26 +125,24 @@ class ScalingClusterTest {
             hubs.kill(hubs.members().getLast());
         }
         awaitQuorum(hubs);
-        hubs.awaitRunning(CHILDREN, SOON);
+        hubs.awaitRunning(CHILDREN, TestApplications.LONG);
     }
 
     private static void awaitQuorum(TestHubs hubs) {
-        await().atMost(SOON).until(() -> hubs.members().stream().allMatch((member) -> member.hub.quorum().held()));
+        await().until(() -> hubs.members().stream().allMatch((member) -> member.hub.quorum().held()));
     }
 
     /** Wait until every member requires the given quorum size and has quorum. */
     private static void awaitVoters(TestHubs hubs, int required) {
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(hubs.members()).extracting((member) -> member.hub.quorum().required())
-                .containsOnly(required));
+        await().untilAsserted(() -> assertThat(hubs.members()).extracting((member) -> member.hub.quorum().required())
+            .containsOnly(required));
         awaitQuorum(hubs);
     }
 
     private static void awaitPartitioned(TestHubs hubs) {
-        await().atMost(SOON)
-            .until(() -> hubs.members()
-                .stream()
-                .allMatch((member) -> member.template.isPartitioned() && member.workers.running().isEmpty()));
+        await().until(() -> hubs.members()
+            .stream()
+            .allMatch((member) -> member.template.isPartitioned() && member.workers.running().isEmpty()));
     }
 
 }

@@ -35,8 +35,6 @@ class SeveralHubsClusterTest {
 
     private static final int CHILDREN = 60;
 
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     private final TestHubs factory = new TestHubs();
 
     private final List<HazelcastInstance> instances = new ArrayList<>();
@@ -70,7 +68,7 @@ class SeveralHubsClusterTest {
         List<TestMember> games = start("games", new LoadBalancer(), 1, 2);
         List<TestMember> bots = start("bots", new LoadBalancer(), 1, 2);
         for (List<TestMember> hub : List.of(prices, games, bots)) {
-            await().atMost(SOON).until(() -> hub.stream().allMatch((member) -> member.template.members().size() == 2));
+            await().until(() -> hub.stream().allMatch((member) -> member.template.members().size() == 2));
             hub.getFirst().template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
         }
         for (List<TestMember> hub : List.of(prices, games, bots)) {
@@ -91,7 +89,7 @@ class SeveralHubsClusterTest {
     }
 
     private static void awaitRunning(List<TestMember> hub, int count) {
-        await().atMost(SOON).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             List<Object> running = new ArrayList<>();
             hub.forEach((member) -> running.addAll(member.workers.running().keySet()));
             assertThat(running).hasSize(count);

@@ -36,8 +36,6 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class SingleMemberClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     private static final TestHubs HUBS = new TestHubs();
 
     private static final CompletableFuture<Void> RELEASE = new CompletableFuture<>();
@@ -105,21 +103,21 @@ class SingleMemberClusterTest {
         assertThat(result.rolledBack()).isFalse();
         assertThat(result.errors()).extracting(ChildError::key)
             .containsExactlyInAnyOrder(ChildKey.of("bad-1"), ChildKey.of("bad-2"));
-        await().atMost(SOON).until(() -> find("good").active().orElseThrow().state() == Claim.State.RUNNING);
+        await().until(() -> find("good").active().orElseThrow().state() == Claim.State.RUNNING);
     }
 
     @Test
     void startFailuresAreNotLoggedWhenLogFailuresIsDisabled(CapturedOutput output) throws Exception {
         start(StartOptions.defaults().logFailures(false), ChildSpec.of("quiet", "nonsense", null));
         start(StartOptions.defaults(), ChildSpec.of("loud", "nonsense", null));
-        await().atMost(SOON).until(() -> output.getOut().contains("'loud'"));
+        await().until(() -> output.getOut().contains("'loud'"));
         assertThat(output.getOut()).doesNotContain("quiet");
     }
 
     @Test
     void lookupReturnsSpecLocationAndState() throws Exception {
         start(StartOptions.defaults(), ChildSpec.of("seen", "idle", null).metadata("k", "v")).orThrow();
-        await().atMost(SOON).until(() -> find("seen").active().orElseThrow().state() == Claim.State.RUNNING);
+        await().until(() -> find("seen").active().orElseThrow().state() == Claim.State.RUNNING);
         ChildRecord row = find("seen");
         assertThat(row.spec().type()).isEqualTo("idle");
         assertThat(row.spec().metadata()).containsEntry("k", "v");
@@ -148,10 +146,10 @@ class SingleMemberClusterTest {
                 .orThrow();
         }
         for (String again : List.of("returns-PERMANENT", "throws-PERMANENT", "throws-TRANSIENT")) {
-            await().atMost(SOON).until(() -> find(again).active().orElseThrow().incarnation() > 2);
+            await().until(() -> find(again).active().orElseThrow().incarnation() > 2);
         }
         for (String gone : List.of("returns-TRANSIENT", "returns-TEMPORARY", "throws-TEMPORARY")) {
-            await().atMost(SOON).until(() -> member().template.find(gone).isEmpty());
+            await().until(() -> member().template.find(gone).isEmpty());
         }
     }
 

@@ -26,6 +26,7 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.distribution.Guided;
 import io.processhub.distribution.LoadBalancer;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
@@ -35,8 +36,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests many children on six real members. */
 class SixMembersClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final int CHILDREN = LongRun.size(100, 1000);
 
@@ -71,7 +70,7 @@ class SixMembersClusterTest {
         Map<ChildKey, MemberId> before = hubs.running();
         hubs.members().forEach((member) -> member.workers.failAll());
         for (TestMember member : hubs.members()) {
-            await().atMost(SOON)
+            await()
                 .untilAsserted(() -> assertThat(member.template.children()).allSatisfy((row) -> assertThat(row.active())
                     .hasValueSatisfying((claim) -> assertThat(claim.incarnation()).isEqualTo(2))));
         }
@@ -150,7 +149,7 @@ class SixMembersClusterTest {
 
     private static Map<ChildKey, MemberId> start(TestHubs hubs, StartOptions options) throws Exception {
         hubs.members().getFirst().template.startAll(SPECS, options).get(60, TimeUnit.SECONDS).orThrow();
-        return hubs.awaitRunning(CHILDREN, SOON);
+        return hubs.awaitRunning(CHILDREN, TestApplications.LONG);
     }
 
     private static void stop(TestHubs hubs) throws Exception {
@@ -165,10 +164,9 @@ class SixMembersClusterTest {
             Function<E, ChildKey> key) {
         Set<ChildKey> all = SPECS.stream().map(ChildSpec::key).collect(Collectors.toSet());
         for (TestMember member : hubs.members()) {
-            await().atMost(SOON)
-                .untilAsserted(() -> assertThat(
-                        member.events.stream().filter(kind::isInstance).map(kind::cast).map(key).distinct())
-                    .containsExactlyInAnyOrderElementsOf(all));
+            await().untilAsserted(() -> assertThat(
+                    member.events.stream().filter(kind::isInstance).map(kind::cast).map(key).distinct())
+                .containsExactlyInAnyOrderElementsOf(all));
         }
     }
 

@@ -64,7 +64,7 @@ class HubMetersClusterTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
     }
 
     private ProcessHubTemplate hub() {
@@ -248,13 +248,12 @@ class HubMetersClusterTest {
         MemberId alone = alone().hub().localMember().id();
         assertThat(log.getOut()).containsPattern("Quorum lost: .* or are removed: [1-9]\\d* \\[.*key-");
         // Moves are logged in batches, after a short delay.
-        await().atMost(Duration.ofSeconds(30))
-            .untilAsserted(() -> assertThat(log).contains("Child key-doomed is parked", "move child key-kept to ",
-                    ": Quorum reached: ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
-                    "Member " + alone + " was lost: ", "Member " + alone + " left",
-                    "Children moved from " + alone + " (lost) to ", "Member " + alone + " joined",
-                    "drain " + alone + " from the application", "Children moved from " + alone + " (leaving) to ",
-                    "Hub default: Drained this member", "reset the cluster size to 2 from the application"));
+        await().untilAsserted(() -> assertThat(log).contains("Child key-doomed is parked", "move child key-kept to ",
+                ": Quorum reached: ", "lost its quorum. Unresponsive voters: [127.0.0.1:",
+                "Member " + alone + " was lost: ", "Member " + alone + " left",
+                "Children moved from " + alone + " (lost) to ", "Member " + alone + " joined",
+                "drain " + alone + " from the application", "Children moved from " + alone + " (leaving) to ",
+                "Hub default: Drained this member", "reset the cluster size to 2 from the application"));
     }
 
     private static List<Claim.State> states(WebMember holder, ChildRecord row) {

@@ -19,6 +19,7 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ public abstract class RegistryMapContract {
      * The timeout for maps and stores. It is far above the defaults, because the contract
      * does not test speed and shares the processors with other tests.
      */
-    protected static final Duration TIMEOUT = Duration.ofMinutes(2);
+    protected static final Duration TIMEOUT = TestApplications.LONG;
 
     private static final MemberId MEMBER = new MemberId("127.0.0.1:5701#a");
 

@@ -170,7 +170,7 @@ class ScheduleClusterTest {
         await().until(() -> first.bean(Application.class).deferred);
         assertThat(jobs.times("job")).containsExactly("12:01");
         finish.countDown();
-        await().atMost(Duration.ofSeconds(30)).until(() -> second.runs(JOB));
+        await().until(() -> second.runs(JOB));
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
         assertThat(Jobs.lastRun(second.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
@@ -236,7 +236,7 @@ class ScheduleClusterTest {
         advance(30);
         awaitNext("job", "12:02");
         this.cluster.leave(old);
-        await().atMost(Duration.ofMinutes(1)).until(() -> current.hub().children().isEmpty());
+        await().until(() -> current.hub().children().isEmpty());
     }
 
     @Test

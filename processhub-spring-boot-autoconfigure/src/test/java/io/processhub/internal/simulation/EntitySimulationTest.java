@@ -27,20 +27,12 @@ class EntitySimulationTest {
 
     private static final int MOST_SEEDS = 3000;
 
-    /**
-     * How each mutant must be detected, and a seed that detected it previously. The
-     * search starts there only to save time.
-     */
-    private static final Map<Mutant, Symptom> SYMPTOMS = Map.of(Mutant.EPOCH_OPENED_TWICE, new Symptom("was lost", 342),
-            Mutant.STATE_NOT_RESTORED, new Symptom("was lost", 0), Mutant.STATE_NOT_EXPORTED,
-            new Symptom("passivated without its state", 0), Mutant.GRANT_RETAINED,
-            new Symptom("retains an entity in GrantTable", 0), Mutant.ENDED_ENTITY_RETAINED,
-            new Symptom("retains an entity in LocalChildren", 26), Mutant.REPLY_NOT_HELD, new Symptom("a reply of", 0),
-            Mutant.RECEIPT_NOT_FOUND, new Symptom("took effect twice", 0), Mutant.NEXT_ALARM_CLEARED,
-            new Symptom("has not fired", 0), Mutant.ALARM_NOT_INDEXED, new Symptom("has not fired", 0));
-
-    private record Symptom(String message, long seed) {
-    }
+    /** The failure message with which each mutant must be detected. */
+    private static final Map<Mutant, String> SYMPTOMS = Map.of(Mutant.EPOCH_OPENED_TWICE, "was lost",
+            Mutant.STATE_NOT_RESTORED, "was lost", Mutant.STATE_NOT_EXPORTED, "passivated without its state",
+            Mutant.GRANT_RETAINED, "retains an entity in GrantTable", Mutant.ENDED_ENTITY_RETAINED,
+            "retains an entity in LocalChildren", Mutant.REPLY_NOT_HELD, "a reply of", Mutant.RECEIPT_NOT_FOUND,
+            "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired");
 
     @ParameterizedTest
     @MethodSource("strategies")
@@ -56,17 +48,11 @@ class EntitySimulationTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void simulationDetectsMutant(Mutant mutant) throws ReflectiveOperationException {
+    void simulationDetectsMutant(Mutant mutant) throws Exception {
         MutantLoader loader = new MutantLoader(mutant);
-        Symptom symptom = Objects.requireNonNull(SYMPTOMS.get(mutant));
-        long found = symptom.seed();
-        long end = found + MOST_SEEDS;
-        while (found < end && !failure(loader, found).contains(symptom.message())) {
-            found++;
-        }
-        System.out.println(mutant + " found by seed " + found);
+        String symptom = Objects.requireNonNull(SYMPTOMS.get(mutant));
+        DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> failure(loader, seed).contains(symptom));
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
-        assertThat(found).as("seed that finds %s", mutant).isLessThan(end);
     }
 
     static Stream<Mutant> mutants() {

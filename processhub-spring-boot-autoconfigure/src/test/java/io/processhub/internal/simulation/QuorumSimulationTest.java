@@ -3,7 +3,6 @@ package io.processhub.internal.simulation;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
@@ -25,14 +24,6 @@ class QuorumSimulationTest {
 
     /** Every mutant is detected within this many seeds, and most within a few. */
     private static final long MOST_SEEDS = 1000;
-
-    /**
-     * Seeds that detected each mutant previously. The search starts there only to save
-     * time.
-     */
-    private static final Map<Mutant, Integer> FOUND_BY = Map.of(Mutant.NO_WAIT, 35, Mutant.LATE_RESPONSES, 142,
-            Mutant.UNFENCED, 26, Mutant.ARBITER_SKIPS_COMPARE, 9, Mutant.SILENT_TAKEN_FOR_DEAD, 331,
-            Mutant.LATE_RESPONSES_WITH_ARBITER, 20);
 
     private static void play(int seeds, LongUnaryOperator run) {
         assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
@@ -85,16 +76,10 @@ class QuorumSimulationTest {
 
     @ParameterizedTest
     @MethodSource("mutantsForRandomRuns")
-    void simulationDetectsMutant(Mutant mutant) throws ReflectiveOperationException {
+    void simulationDetectsMutant(Mutant mutant) throws Exception {
         MutantLoader loader = new MutantLoader(mutant);
-        long found = FOUND_BY.getOrDefault(mutant, 0);
-        long end = found + MOST_SEEDS;
-        while (found < end && !isFound(loader, found)) {
-            found++;
-        }
-        System.out.println(mutant + " found by seed " + found);
+        DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> isFound(loader, seed));
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
-        assertThat(found).as("seed that finds %s", mutant).isLessThan(end);
     }
 
     /**

@@ -1,9 +1,5 @@
 package io.processhub.internal.simulation;
 
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.LongStream;
-
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
@@ -17,12 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SimulationTest {
 
     private static final int SEEDS = 50;
-
-    /**
-     * Seeds that detected each bug previously. The search starts there only to save time.
-     */
-    private static final Map<Bug, Integer> FOUND_BY = Map.of(Bug.NO_COMPARE_AND_SET, 150, Bug.NO_TOMBSTONES, 135,
-            Bug.STALE_EXIT, 69, Bug.PROMOTED_WITHOUT_EPOCH_CHECK, 25, Bug.LATER_SPEC_LOST, 188);
 
     @Test
     void everyChildRunsOnceAfterOverlappingFaults() {
@@ -83,13 +73,8 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(Bug.class)
-    void injectedBugIsDetectedWithin200Seeds(Bug bug) {
-        Optional<Long> found = LongStream.range(0, 200)
-            .mapToObj((i) -> (FOUND_BY.getOrDefault(bug, 0) + i) % 200)
-            .filter((seed) -> isFound(seed, bug))
-            .findFirst();
-        System.out.println(bug + " found by seed " + found);
-        assertThat(found).as("seed that finds %s", bug).isPresent();
+    void simulationDetectsBug(Bug bug) throws Exception {
+        DetectingSeeds.assertDetected(bug, 200, (seed) -> isFound(seed, bug));
     }
 
     private static boolean isFound(long seed, Bug bug) {

@@ -15,6 +15,7 @@ import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,7 +85,7 @@ class DeliveryQueuesTest {
             long began = System.nanoTime();
             CompletableFuture<Long> waited = lost.handle((_, _) -> System.nanoTime() - began);
             timer.watch(lost);
-            assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).matches((nanos) -> nanos >= timeout.toNanos());
+            assertThat(waited).succeedsWithin(TestApplications.LONG).matches((nanos) -> nanos >= timeout.toNanos());
             assertThat(lost.exceptionNow()).isInstanceOf(TimeoutException.class);
         }
     }

@@ -1,7 +1,6 @@
 package io.processhub.internal.hazelcast.delivery;
 
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +33,6 @@ import static org.awaitility.Awaitility.await;
 
 class HazelcastClusterTest {
 
-    private static final Duration SOON = Duration.ofSeconds(30);
-
     /** The protocol version advertised by members that start from now on. */
     private int protocol = Message.PROTOCOL;
 
@@ -60,11 +57,10 @@ class HazelcastClusterTest {
     void joiningNodesAreAppendedAndDepartedNodesRemoved() {
         RecordingClusterListener listener = open(this.members.get(1), "hub");
         HazelcastInstance third = this.members.start();
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.nodes()).last().isEqualTo(id(third)));
+        await().untilAsserted(() -> assertThat(listener.nodes()).last().isEqualTo(id(third)));
         assertThat(listener.nodes()).hasSize(3);
         this.members.get(0).getLifecycleService().terminate();
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(listener.nodes()).containsExactly(id(this.members.get(1)), id(third)));
+        await().untilAsserted(() -> assertThat(listener.nodes()).containsExactly(id(this.members.get(1)), id(third)));
     }
 
     @Test
@@ -73,14 +69,14 @@ class HazelcastClusterTest {
         assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
         this.protocol = Message.PROTOCOL + 1;
         this.members.start();
-        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
+        await().until(() -> listener.nodes().size() == 3);
         assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
         this.protocol = Message.PROTOCOL - 1;
         HazelcastInstance earlier = this.members.start();
-        await().atMost(SOON).until(() -> listener.nodes().size() == 4);
+        await().until(() -> listener.nodes().size() == 4);
         assertThat(listener.protocol).isEqualTo(Message.PROTOCOL - 1);
         earlier.getLifecycleService().terminate();
-        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
+        await().until(() -> listener.nodes().size() == 3);
         assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
     }
 
@@ -97,7 +93,7 @@ class HazelcastClusterTest {
         finally {
             System.clearProperty(BuildInfoProvider.HAZELCAST_INTERNAL_OVERRIDE_VERSION);
         }
-        await().atMost(SOON).until(() -> listener.nodes().size() == 3);
+        await().until(() -> listener.nodes().size() == 3);
         assertThat(output)
             .containsOnlyOnce("Members run different versions of Hazelcast: [" + here + ", " + later + "]");
     }
@@ -110,7 +106,7 @@ class HazelcastClusterTest {
         for (int i = 0; i < count; i++) {
             sender.send(id(this.members.get(1)), numberedMessage(i));
         }
-        await().atMost(SOON).until(() -> listener.messages.size() == count);
+        await().until(() -> listener.messages.size() == count);
         for (int i = 0; i < count; i++) {
             assertThat(listener.messages.get(i)).isEqualTo(numberedMessage(i));
         }
@@ -135,10 +131,9 @@ class HazelcastClusterTest {
         Message vote = new VotingMessage.GrantWithdrawal(new MemberId("member"), 1, Map.of());
         sender.send(id(this.members.get(1)), numberedMessage(1));
         sender.send(id(this.members.get(1)), vote);
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(vote));
+        await().untilAsserted(() -> assertThat(listener.messages).containsExactly(vote));
         release.complete(true);
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(listener.messages).containsExactly(vote, numberedMessage(1)));
+        await().untilAsserted(() -> assertThat(listener.messages).containsExactly(vote, numberedMessage(1)));
     }
 
     @Test
@@ -160,7 +155,7 @@ class HazelcastClusterTest {
         }
         Message message = new Message.StartChildren("node", 1, specs, 0);
         new HazelcastCluster(this.members.get(0), "hub").send(id(this.members.get(1)), message);
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).containsExactly(message));
+        await().untilAsserted(() -> assertThat(listener.messages).containsExactly(message));
     }
 
     @Test
@@ -172,7 +167,7 @@ class HazelcastClusterTest {
         sender.send(node, numberedMessage(1));
         gone.getLifecycleService().terminate();
         sender.send(node, numberedMessage(2));
-        await().atMost(SOON).until(() -> listener.nodes().size() == 1);
+        await().until(() -> listener.nodes().size() == 1);
         sender.send(node, numberedMessage(3));
         sender.send("no node at all", numberedMessage(4));
         assertThat(listener.messages).isEmpty();
@@ -201,9 +196,9 @@ class HazelcastClusterTest {
         this.members.addListenerBeforeJoin(Delivery.address("hub"), listener);
         HazelcastInstance successor = this.members.start();
         assertThat(successor.getCluster().getLocalMember().getSocketAddress()).isEqualTo(address);
-        await().atMost(SOON).until(sender::isIdle);
+        await().until(sender::isIdle);
         sender.send(id(successor), numberedMessage(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(2)));
+        await().untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(2)));
         release.complete(true);
         assertThat(listener.messages).hasSize(1);
     }
@@ -214,10 +209,10 @@ class HazelcastClusterTest {
         sender.send(id(this.members.get(1)), numberedMessage(1));
         RecordingClusterListener other = open(this.members.get(1), "other hub");
         new HazelcastCluster(this.members.get(0), "other hub").send(id(this.members.get(1)), numberedMessage(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(other.messages).containsExactly(numberedMessage(2)));
+        await().untilAsserted(() -> assertThat(other.messages).containsExactly(numberedMessage(2)));
         RecordingClusterListener listener = open(this.members.get(1), "hub");
         sender.send(id(this.members.get(1)), numberedMessage(3));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(3)));
+        await().untilAsserted(() -> assertThat(listener.messages).last().isEqualTo(numberedMessage(3)));
     }
 
     @Test
@@ -225,7 +220,7 @@ class HazelcastClusterTest {
         RecordingClusterListener listener = open(this.members.get(0), "hub");
         HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
         sender.send(id(this.members.get(1)), numberedMessage(1));
-        await().atMost(SOON).untilAsserted(() -> assertThat(listener.undelivered).containsExactly(numberedMessage(1)));
+        await().untilAsserted(() -> assertThat(listener.undelivered).containsExactly(numberedMessage(1)));
         assertThat(listener.absent).containsExactly(id(this.members.get(1)));
         sender.send("no node at all", numberedMessage(2));
         assertThat(listener.undelivered).containsExactly(numberedMessage(1), numberedMessage(2));
@@ -250,7 +245,7 @@ class HazelcastClusterTest {
         sender.send(id(this.members.get(0)), numberedMessage(1));
         RecordingClusterListener next = open(this.members.get(0), "hub");
         sender.send(id(this.members.get(0)), numberedMessage(2));
-        await().atMost(SOON).untilAsserted(() -> assertThat(next.messages).last().isEqualTo(numberedMessage(2)));
+        await().untilAsserted(() -> assertThat(next.messages).last().isEqualTo(numberedMessage(2)));
         this.members.get(0).getLifecycleService().terminate();
         cluster.close();
         assertThat(listener.messages).isEmpty();
@@ -270,9 +265,8 @@ class HazelcastClusterTest {
         ((HazelcastInstanceProxy) this.members.get(0)).getOriginal()
             .getLifecycleService()
             .fireLifecycleEvent(LifecycleEvent.LifecycleState.MERGE_FAILED);
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(listener.ends)
-                .containsExactly("Hazelcast could not merge with the rest of the cluster after a network partition"));
+        await().untilAsserted(() -> assertThat(listener.ends)
+            .containsExactly("Hazelcast could not merge with the rest of the cluster after a network partition"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +30,7 @@ import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.HazelcastMembers;
+import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ class DurableRegistryMapClusterTest {
         DataSource database = H2Databases.inMemory();
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.create(database);
-        return new JdbcRegistryStore(database, tables, "hub", Set.of(), Duration.ofSeconds(30));
+        return new JdbcRegistryStore(database, tables, "hub", Set.of(), TestApplications.LONG);
     }
 
     /** A store that records its calls and can simulate an outage. */
@@ -105,7 +105,7 @@ class DurableRegistryMapClusterTest {
     void start() {
         this.members = new HazelcastMembers(3, (config) -> HazelcastConfigs
             .store(config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"), "hub", this.store));
-        this.map = new HazelcastRegistryMap(this.members.get(0), "hub", Duration.ofSeconds(30));
+        this.map = new HazelcastRegistryMap(this.members.get(0), "hub", TestApplications.LONG);
     }
 
     @AfterEach

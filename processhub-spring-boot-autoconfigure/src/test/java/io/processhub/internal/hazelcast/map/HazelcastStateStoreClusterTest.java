@@ -22,6 +22,7 @@ import io.processhub.internal.runtime.StateStoreContract;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.MapFaults;
+import io.processhub.support.TestApplications;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
@@ -44,13 +45,16 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     @Override
     protected List<HazelcastStateStore> newStore() {
         String hubId = UUID.randomUUID().toString();
-        return members.all().stream().map((member) -> new HazelcastStateStore(member, hubId)).toList();
+        return members.all()
+            .stream()
+            .map((member) -> new HazelcastStateStore(member, hubId, TestApplications.LONG))
+            .toList();
     }
 
     @Test
     void acknowledgedStatesSurviveMemberCrashUnderLoad() throws Exception {
         try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
-            HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub");
+            HazelcastStateStore store = new HazelcastStateStore(cluster.get(0), "hub", TestApplications.LONG);
             Map<Integer, Long> acknowledged = new ConcurrentHashMap<>();
             MapFaults.crashDuringCalls(4_000, cluster.get(1), (call) -> {
                 int child = call % 400;
@@ -81,7 +85,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     @Test
     void confirmedWriteFailsWithoutTheAcknowledgementOfTheBackup() throws Exception {
         try (HazelcastMembers pair = new HazelcastMembers(2)) {
-            HazelcastStateStore store = new HazelcastStateStore(pair.get(0), "hub");
+            HazelcastStateStore store = new HazelcastStateStore(pair.get(0), "hub", TestApplications.LONG);
             ChildKey child = MapFaults.childOn(pair.get(0), StateKey::new);
             List<StateClaim> sameBatch = IntStream.range(0, 10_000)
                 .mapToObj(HazelcastStateStoreClusterTest::claim)
