@@ -27,8 +27,8 @@ record Snippet(String place, String language, String text) {
     static List<Path> documents() {
         try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
             return Stream
-                .concat(Stream.of("README.md", "DESIGN.md", "CHANGELOG.md", "sample-app/README.md").map(ROOT::resolve),
-                        pages.filter((page) -> page.toString().endsWith(".md")).sorted())
+                .concat(Stream.of("README.md", "DESIGN.md", "CHANGELOG.md", "CONTRIBUTING.md", "sample-app/README.md")
+                    .map(ROOT::resolve), pages.filter((page) -> page.toString().endsWith(".md")).sorted())
                 .toList();
         }
         catch (IOException ex) {
