@@ -61,6 +61,8 @@
     <skipITs>${skipTests}</skipITs>
     <!-- CONTRIBUTING.md describes these tags. -->
     <excludedGroups>extended,root,long</excludedGroups>
+    <!-- More than one, because cluster tests often wait for leases and members. The extended tests wait even more. -->
+    <processhub.tests.forks-per-core>1.5</processhub.tests.forks-per-core>
     <!-- Skipped in every module except the sample, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- Test output goes to target/*-reports/*-output.txt. Set to false to see it on the console. -->
@@ -303,6 +305,21 @@
         <spring-cloud.version>2025.1.2</spring-cloud.version>
         <hazelcast.version>5.5.0</hazelcast.version>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- These tests use NameGenerator, which has a different name before Spring Framework 7.1. -->
+              <testExcludes>
+                <testExclude>**/AotSwitchesClusterTest.java</testExclude>
+                <testExclude>**/SeveralHubsAotTest.java</testExclude>
+              </testExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- A test that is selected by name runs even if it is tagged "extended". -->
     <profile>
@@ -332,6 +349,7 @@
       <id>ci</id>
       <properties>
         <excludedGroups>long</excludedGroups>
+        <processhub.tests.forks-per-core>2</processhub.tests.forks-per-core>
         <processhub.tests.compile-phase>test-compile</processhub.tests.compile-phase>
       </properties>
       <build>

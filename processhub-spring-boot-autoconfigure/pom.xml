@@ -16,8 +16,8 @@
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <!-- Cuts the Kotlin compile time to a third if nothing has changed. -->
     <kotlin.compiler.incremental>true</kotlin.compiler.incremental>
-    <!-- Most tests spend more time waiting for leases and members than computing. -->
-    <forkCount>5</forkCount>
+    <!-- .ci/run replaces this with the built jar. -->
+    <processhub.tests.classes>${project.build.outputDirectory}</processhub.tests.classes>
   </properties>
 
   <dependencies>
@@ -340,12 +340,47 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Sizes the number of test JVMs to the machine. Surefire's own "1.5C" has no upper limit, so it could exhaust the memory of
+           a machine with many cores. -DforkCount overrides the result. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>count-forks</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>cpu-count</goal>
+            </goals>
+            <configuration>
+              <cpuCount>processhub.tests.forks</cpuCount>
+              <factor>${processhub.tests.forks-per-core}</factor>
+            </configuration>
+          </execution>
+          <execution>
+            <id>at-most-six-forks</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>forkCount</name>
+              <value>${processhub.tests.forks}</value>
+              <regex>\d\d+|[7-9]</regex>
+              <replacement>6</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Runs test classes in the same order on every machine, so that the CPU-bound simulation overlaps with the slowest
            cluster tests, which mostly wait. Methods keep JUnit's default order. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <classesDirectory>${processhub.tests.classes}</classesDirectory>
           <runOrder>alphabetical</runOrder>
           <properties>
             <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>

@@ -125,7 +125,7 @@
         <configuration>
           <!-- Some tests wait for a quorum, which favors more forks, but the first application start in each JVM takes as long as
                most other starts combined. -->
-          <forkCount>3</forkCount>
+          <forkCount>2</forkCount>
         </configuration>
       </plugin>
       <plugin>

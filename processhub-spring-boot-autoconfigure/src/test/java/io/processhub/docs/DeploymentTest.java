@@ -19,6 +19,7 @@ import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
@@ -95,6 +96,7 @@ class DeploymentTest {
      * Simulates the permanent loss of two of the three members. The certificates come
      * from the commands in the manual.
      */
+    @Tag("extended")
     @Test
     void applicationStartsWithKubernetesSettingsAndOperatorCanResetClusterSize(@TempDir Path root) throws Exception {
         TestCa.run(root,

@@ -19,6 +19,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that a hub in a Spring test context is isolated by default. The nested classes
  * stand for an application's test classes.
  */
+@Tag("extended")
 class IsolationByDefaultJvmTest {
 
     private static final Set<Class<?>> TESTS = new HashSet<>();

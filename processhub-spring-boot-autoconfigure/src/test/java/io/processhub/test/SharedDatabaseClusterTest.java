@@ -16,6 +16,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import static org.awaitility.Awaitility.await;
  * Checks that tests do not interfere with a running application whose database they
  * share.
  */
+@Tag("extended")
 class SharedDatabaseClusterTest {
 
     @TempDir

@@ -2,6 +2,7 @@ package io.processhub.sample;
 
 import java.io.IOException;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.test.context.TestPropertySource;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests the responses of a member that is still waiting for its first quorum. */
 @TestPropertySource(properties = { "processhub.partition-tolerance.strategy=static-quorum",
         "processhub.partition-tolerance.static-quorum.quorum-size=2" })
+@Tag("extended")
 class FirstQuorumTest extends OneMemberTest {
 
     FirstQuorumTest() throws IOException {

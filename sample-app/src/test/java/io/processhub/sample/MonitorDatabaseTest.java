@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests storing the monitors' latest results in a database. */
 @TestPropertySource(properties = { "sample.database=jdbc:h2:mem:monitors;DB_CLOSE_DELAY=-1",
         "spring.application.name=monitor-database-test" })
+@Tag("extended")
 class MonitorDatabaseTest extends OneMemberTest {
 
     MonitorDatabaseTest() throws IOException {

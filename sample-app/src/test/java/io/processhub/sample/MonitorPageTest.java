@@ -5,6 +5,7 @@ import java.io.IOException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.browser.BrowserPage;
 import io.processhub.browser.Chromium;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Autowired;
@@ -12,6 +13,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Operates the sample's page in a browser, by keyboard. */
+@Tag("extended")
 class MonitorPageTest extends OneMemberTest {
 
     MonitorPageTest() throws IOException {

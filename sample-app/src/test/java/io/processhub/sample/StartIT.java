@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class StartIT {
 
     @Test
-    void jarStartedTwiceTakesTwoFreePortsJoinsAndMonitorsItself() throws Exception {
+    void jarStartedTwiceJoinsMonitorsItselfAndSurvivesAKill() throws Exception {
         int port = FreePorts.first(10);
         List<String> apart = List.of("--spring.application.name=jar-" + port, "--processhub.cluster.port=" + port);
         try (SampleJvm first = SampleJvm.startJar("jar-0", apart);
@@ -40,6 +40,19 @@ class StartIT {
                     .isEqualTo(200)));
             assertThat(first.log()).contains("Hub 'uptime-monitor' runs on")
                 .doesNotContain(" WARN ", " ERROR ", " c.h.", "com.hazelcast.system");
+
+            JsonNode before = await().until(() -> first.api().get("/monitors/demo-ok").body().path("monitor"),
+                    (monitor) -> monitor.path("member").isString());
+            boolean onFirst = before.path("member").equals(first.api().get("self").body().path("member"));
+            Api survivor = (onFirst ? second : first).api();
+            JsonNode survivorId = survivor.get("self").body().path("member");
+            (onFirst ? first : second).kill();
+            await().untilAsserted(() -> assertThat(survivor.monitors()).hasSize(4).allSatisfy((monitor) -> {
+                assertThat(monitor.path("member")).isEqualTo(survivorId);
+                assertThat(monitor.path("state").asString()).isEqualTo("RUNNING");
+            }));
+            assertThat(survivor.get("/monitors/demo-ok").body().at("/monitor/epoch").asLong())
+                .isGreaterThan(before.path("epoch").asLong());
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,16 @@ class DashboardServingTest {
 
     private static final String ENDPOINT = "/actuator/processhub/";
 
+    @Test
+    void pageScriptAndDataAreServed() throws Exception {
+        try (Shop shop = Shop.start()) {
+            assertThat(shop.get(Shop.PAGE).body()).contains("main.js");
+            for (String path : List.of("@dashboard/main.js", "@dashboard/session", "default/summary")) {
+                assertThat(shop.get(ENDPOINT + path).statusCode()).as(path).isEqualTo(200);
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = { "management.endpoints.web.exposure.include=health",
             "management.endpoint.processhub.access=none" })
@@ -36,6 +47,7 @@ class DashboardServingTest {
         }
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(strings = { "servlet", "reactive" })
     void readOnlyAccessOffersAndAcceptsNoAction(String stack, CapturedOutput output) throws Exception {
@@ -77,6 +89,7 @@ class DashboardServingTest {
         return page.evaluate("[...document.querySelectorAll('button')].map(b => b.textContent).join()").asString();
     }
 
+    @Tag("extended")
     @Test
     void severalHubsAreShownAndAHubNamedDashboardKeepsItsRoutes(CapturedOutput output) throws Exception {
         try (Chromium browser = Chromium.start();
@@ -100,6 +113,7 @@ class DashboardServingTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void pageBehindAPathPrefixReportsAFrozenOrDrainedMember() throws Exception {
         try (Chromium browser = Chromium.start();

@@ -15,6 +15,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.LongRun;
 import io.processhub.support.PostgresServer;
 import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a child source that runs one child per row of a large tenant table. */
+@Tag("extended")
 class TenantsTest {
 
     private static final int TENANTS = LongRun.size(1000, 10_000);

@@ -5,11 +5,13 @@ import java.time.Duration;
 import io.processhub.ChildSpec;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("extended")
 class TradesClusterTest {
 
     @Test

@@ -12,6 +12,7 @@ import io.processhub.MemberId;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.util.ClassUtils;
@@ -20,6 +21,7 @@ import org.springframework.util.StringUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the endpoint while a custom distribution strategy throws exceptions. */
+@Tag("extended")
 class BrokenDistributionClusterTest {
 
     private static volatile boolean broken;

@@ -28,6 +28,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests a child that reads from a server that never responds. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class HangingChildClusterTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

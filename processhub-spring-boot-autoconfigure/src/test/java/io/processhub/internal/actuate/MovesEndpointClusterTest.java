@@ -30,6 +30,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests the list of recent moves over HTTP, on three members. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class MovesEndpointClusterTest {
 
     private static final String MOVES = "/processhub/default/moves";

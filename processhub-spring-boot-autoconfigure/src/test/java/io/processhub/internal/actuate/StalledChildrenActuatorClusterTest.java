@@ -17,6 +17,7 @@ import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Stalled children of a real hub appear in its log, meters and health details. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class StalledChildrenActuatorClusterTest {
 
     @Test

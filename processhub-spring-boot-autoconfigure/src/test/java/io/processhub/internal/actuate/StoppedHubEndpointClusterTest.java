@@ -5,6 +5,7 @@ import java.util.List;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.web.server.servlet.context.ServletWebServerInitializedEvent;
@@ -14,6 +15,7 @@ import static io.processhub.support.ActuatorCluster.HUB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the endpoint of a member whose hub is not running. */
+@Tag("extended")
 class StoppedHubEndpointClusterTest {
 
     @Test

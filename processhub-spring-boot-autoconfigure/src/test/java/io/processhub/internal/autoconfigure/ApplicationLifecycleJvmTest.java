@@ -22,6 +22,7 @@ import io.processhub.support.TestJvm;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import static org.awaitility.Awaitility.await;
  * Tests children that depend on resources that the application starts late and closes
  * early.
  */
+@Tag("extended")
 class ApplicationLifecycleJvmTest {
 
     private static final int CHILDREN = 60;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that the arbiter connects with the settings of the application's pool without
  * waiting for a pooled connection.
  */
+@Tag("extended")
 class ArbiterConnectionTest {
 
     private static final AtomicInteger USERS = new AtomicInteger();

@@ -14,6 +14,7 @@ import io.processhub.support.DeployedApplication;
 import io.processhub.support.LongRun;
 import io.processhub.support.MemberJvms;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Steps the wall clock of real members with libfaketime, as NTP would. */
+@Tag("extended")
 class ClockStepJvmTest {
 
     private static final int CHILDREN = 30;

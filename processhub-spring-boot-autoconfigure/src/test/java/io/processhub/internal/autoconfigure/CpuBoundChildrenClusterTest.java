@@ -17,6 +17,7 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
  * Tests two members in one JVM that run more CPU-bound children than there are
  * processors.
  */
+@Tag("extended")
 class CpuBoundChildrenClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -17,6 +17,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -37,6 +38,7 @@ import static org.awaitility.Awaitility.await;
  * configuration change.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class DifferingSettingsClusterTest {
 
     private static final int CHILDREN = 100;

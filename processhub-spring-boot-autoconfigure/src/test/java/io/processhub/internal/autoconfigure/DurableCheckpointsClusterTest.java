@@ -16,6 +16,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that children resume from their checkpoints after all members have been down. */
+@Tag("extended")
 class DurableCheckpointsClusterTest {
 
     private static final int CHILDREN = LongRun.size(10, 40);

@@ -23,6 +23,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TrackedChild;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class DurableChildrenClusterTest {
         assertChildrenSurvive("jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
     }
 
+    @Tag("extended")
     @Test
     void childrenOutliveAllMembersInPostgres() {
         try (PostgresServer postgres = PostgresServer.startOrSkip()) {

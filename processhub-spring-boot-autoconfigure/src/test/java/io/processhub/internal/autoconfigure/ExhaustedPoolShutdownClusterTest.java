@@ -17,6 +17,7 @@ import io.processhub.support.CheckpointingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests members that shut down while their connection pools are exhausted. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class ExhaustedPoolShutdownClusterTest {
 
     private final String scope = UUID.randomUUID().toString();

@@ -24,6 +24,7 @@ import static org.awaitility.Awaitility.await;
  * resolve names from a file that the test changes.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+@Tag("extended")
 class HostNamesJvmTest {
 
     private static final int CHILDREN = 20;

@@ -19,6 +19,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that {@link NoQuorumException#isCauseOf} recognizes a lost quorum, whichever
  * exception reports it.
  */
+@Tag("extended")
 class LostQuorumClusterTest {
 
     @Test

@@ -16,6 +16,7 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class SecretClusterTest {
         this.applications.close();
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("strangers")
     void joinWithWrongSecretOrClusterNameIsRejectedAndLoggedOnBothSides(List<String> settings, CapturedOutput output) {

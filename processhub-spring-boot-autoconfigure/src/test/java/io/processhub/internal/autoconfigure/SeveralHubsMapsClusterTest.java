@@ -14,6 +14,7 @@ import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TwoHubsApplication;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -28,6 +29,7 @@ import static org.awaitility.Awaitility.await;
  * Tests that each hub has its own maps, with its own durability and split-brain
  * protection.
  */
+@Tag("extended")
 class SeveralHubsMapsClusterTest {
 
     private static final TwoHubsApplication.Room.Args SEATS = new TwoHubsApplication.Room.Args(4);

@@ -57,6 +57,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Sends SIGTERM to a JVM that has SQL statements, a web request and a call in progress.
  */
+@Tag("extended")
 class SigtermJvmTest {
 
     private static final int WRITERS = 4;

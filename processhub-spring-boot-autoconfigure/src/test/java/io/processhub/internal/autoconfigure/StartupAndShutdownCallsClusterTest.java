@@ -15,6 +15,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.ApplicationArguments;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children while the application is starting or shutting down. */
+@Tag("extended")
 class StartupAndShutdownCallsClusterTest {
 
     /**

@@ -21,6 +21,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the documentation's example strategies, one of each kind, in an application. */
+@Tag("extended")
 class StrategyExamplesClusterTest {
 
     private static final int CHILDREN = 60;

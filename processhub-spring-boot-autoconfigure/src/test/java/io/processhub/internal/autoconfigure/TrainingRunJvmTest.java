@@ -12,6 +12,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.MemberJvms;
 import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests JVMs that only refresh their context while a live member is running. */
+@Tag("extended")
 class TrainingRunJvmTest {
 
     private static final List<String> TRAINING = List.of("-Dspring.context.exit=onRefresh");

@@ -13,6 +13,7 @@ import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import jdk.management.VirtualThreadSchedulerMXBean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs each scenario in a separate JVM, where no other activity can wake the scheduler.
  */
+@Tag("extended")
 class VirtualThreadSchedulerTunerJvmTest {
 
     @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
  * Runs the registry, state, entity and arbiter contracts on MariaDB, with both the
  * MariaDB and the MySQL driver.
  */
+@Tag("extended")
 class MariaDbTest {
 
     @AutoClose

@@ -29,6 +29,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,7 @@ class EntityClusterTest {
         assertThat(rows("ENTITY")).isEqualTo(type.equals("wallet") ? 1 : 0);
     }
 
+    @Tag("extended")
     @Test
     void passivatedEntityLeavesNoRecordAndAnEmptyOneNoRow() {
         assertThat(entity("wallet").balance()).isZero();
@@ -254,6 +256,7 @@ class EntityClusterTest {
         assertThat(List.of(first.join(), second.join(), entity("pot").balance())).containsOnly(5L);
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(strings = { "wallet", "cart" })
     void keyedCallIsRetriedThroughACrash(String type) {

@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import io.processhub.support.LongRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code target/entity-faults}. Run the full size with {@code -Dprocesshub.long=1}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class EntityFaultsJvmTest {
 
     private static final int WALLETS = LongRun.size(200, 1000);

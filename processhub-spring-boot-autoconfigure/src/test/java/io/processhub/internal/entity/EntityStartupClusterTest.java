@@ -23,6 +23,7 @@ import io.processhub.internal.entity.Wallets.WalletApi;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+@Tag("extended")
 class EntityStartupClusterTest {
 
     @AutoClose

@@ -17,9 +17,11 @@ import io.processhub.support.HazelcastMembers;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the registry map contract against a map that is backed by a database. */
 @NullUnmarked
+@Tag("extended")
 class DurableRegistryMapContractClusterTest extends RegistryMapContract {
 
     private static final int HUBS = 60;

@@ -27,6 +27,7 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("extended")
 class HazelcastMemberClusterTest {
 
     @Test

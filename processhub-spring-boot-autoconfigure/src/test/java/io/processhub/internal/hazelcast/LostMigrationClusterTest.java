@@ -18,11 +18,13 @@ import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.awaitility.Awaitility.await;
 
 /** Tests a brief network failure while partitions are migrating to a joining member. */
+@Tag("extended")
 class LostMigrationClusterTest {
 
     /**

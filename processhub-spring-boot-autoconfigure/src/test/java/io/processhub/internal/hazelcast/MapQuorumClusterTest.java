@@ -29,6 +29,7 @@ import io.processhub.support.MockNetwork;
 import io.processhub.test.FreePorts;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
  * connected.
  */
 @NullUnmarked
+@Tag("extended")
 class MapQuorumClusterTest {
 
     private final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())

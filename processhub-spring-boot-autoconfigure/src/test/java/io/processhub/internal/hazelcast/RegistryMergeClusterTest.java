@@ -17,6 +17,7 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.support.MockNetwork;
 import io.processhub.support.RecordingClusterListener;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,6 +26,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests a split and merge of two members on Hazelcast's mock network. */
 @NullUnmarked
+@Tag("extended")
 class RegistryMergeClusterTest {
 
     @RegisterExtension

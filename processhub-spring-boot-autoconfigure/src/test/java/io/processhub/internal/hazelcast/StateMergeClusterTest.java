@@ -18,6 +18,7 @@ import io.processhub.internal.runtime.StateStore.Stamp;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MockNetwork;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,6 +31,7 @@ import static org.awaitility.Awaitility.await;
  * network.
  */
 @NullUnmarked
+@Tag("extended")
 class StateMergeClusterTest {
 
     @RegisterExtension

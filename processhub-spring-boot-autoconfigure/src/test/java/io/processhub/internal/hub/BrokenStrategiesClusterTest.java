@@ -33,6 +33,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -44,6 +45,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests all five kinds of strategy while they temporarily throw from every method. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class BrokenStrategiesClusterTest {
 
     private static final int CHILDREN = 30;

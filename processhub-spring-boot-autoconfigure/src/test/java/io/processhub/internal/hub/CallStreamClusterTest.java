@@ -24,6 +24,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  * completes once or fails with a reason, no call is executed twice, each caller's calls
  * stay in order, and every successful call was executed.
  */
+@Tag("extended")
 class CallStreamClusterTest {
 
     private static final int KEYS = 40;

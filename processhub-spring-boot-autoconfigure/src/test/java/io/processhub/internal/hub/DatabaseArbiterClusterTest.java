@@ -17,12 +17,14 @@ import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests one or two members whose voter set is decided by a database. */
+@Tag("extended")
 class DatabaseArbiterClusterTest {
 
     private static final int CHILDREN = 50;

@@ -31,6 +31,7 @@ import io.processhub.support.TallyApi;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests children that migrate with their state, or stay because the handover fails. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class HandoverClusterTest {
 
     private static final int CHILDREN = 24;

@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests network partitions and their healing on Hazelcast's simulated network. */
+@Tag("extended")
 class HealingClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);

@@ -20,6 +20,7 @@ import io.processhub.support.TallyApi;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests hubs that are stopped and restarted while their Hazelcast members keep running.
  */
+@Tag("extended")
 class HubRestartClusterTest {
 
     private static final int CHILDREN = 100;

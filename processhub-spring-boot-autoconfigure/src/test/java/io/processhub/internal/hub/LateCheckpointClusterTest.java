@@ -33,12 +33,14 @@ import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests checkpoints that are taken after the member's lease has expired. */
+@Tag("extended")
 class LateCheckpointClusterTest {
 
     private static final ChildKey KEY = ChildKey.of("a");

@@ -18,6 +18,7 @@ import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that the states of both instances of a child are merged after a partition. */
+@Tag("extended")
 class MergedStateClusterTest {
 
     private static final int CHILDREN = 20;

@@ -12,12 +12,14 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the children of a member that is paused for longer than its lease. */
+@Tag("extended")
 class PausedMemberClusterTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -15,6 +15,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Tests hubs on real Hazelcast members that need a quorum or lose their Hazelcast member.
  */
+@Tag("extended")
 class QuorumClusterTest {
 
     @Test

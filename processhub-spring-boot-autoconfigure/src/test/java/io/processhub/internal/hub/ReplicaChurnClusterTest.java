@@ -33,6 +33,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * Kills, adds and drains real members while every replica records when it is active. Use
  * {@code -Dprocesshub.seed=42} to select the sequence of events.
  */
+@Tag("extended")
 class ReplicaChurnClusterTest {
 
     private static final Duration LENGTH = Duration.ofSeconds(LongRun.size(5, 120));

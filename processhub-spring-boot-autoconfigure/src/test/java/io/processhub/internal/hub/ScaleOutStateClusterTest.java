@@ -18,12 +18,14 @@ import io.processhub.support.TallyApi;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the state of many children while five members join and one leaves. */
+@Tag("extended")
 class ScaleOutStateClusterTest {
 
     private static final int CHILDREN = LongRun.size(200, 1000);

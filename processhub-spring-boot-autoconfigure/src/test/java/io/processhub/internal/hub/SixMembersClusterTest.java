@@ -29,12 +29,14 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests many children on six real members. */
+@Tag("extended")
 class SixMembersClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 1000);

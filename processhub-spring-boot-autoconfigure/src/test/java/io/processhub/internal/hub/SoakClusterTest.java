@@ -33,6 +33,7 @@ import io.processhub.support.Seeds;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +50,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * and stopped. {@code .ci/soak} runs each case for an hour. Use {@code
  * -Dprocesshub.seed=42} to select the sequence of events.
  */
+@Tag("extended")
 class SoakClusterTest {
 
     private static final Logger log = LoggerFactory.getLogger(SoakClusterTest.class);

@@ -22,6 +22,7 @@ import io.processhub.support.Money;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests values of many types on every path between real members. */
+@Tag("extended")
 class ValueSerializationClusterTest {
 
     private static final CompositeValue VALUE = CompositeValue.full();

@@ -73,6 +73,7 @@ class ScheduleClusterTest {
         assertThat(jobs.times("all")).containsExactly("12:01", "12:02", "12:03", "12:04");
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @CsvSource({ "2027-03-27T23:00:00Z, 01:00, 03-29T00:30", "2027-10-30T23:00:00Z, 00:30, 11-01T01:30" })
     void nightlyJobRunsOnceWhenDaylightSavingTimeChanges(String start, String run, String next) {
@@ -152,6 +153,7 @@ class ScheduleClusterTest {
         assertThat(Jobs.lastRun(this.cluster.hub(), name).outcome()).isEqualTo(outcome);
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(strings = { "cold-swap", "hot-swap" })
     void moveWaitsForTheCurrentRun(String strategy) {

@@ -7,6 +7,7 @@ import java.util.Random;
 import io.processhub.ChildKey;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * How a cluster with a database arbiter recovers from clock steps and pauses. The
  * simulation checks after every event that no child is active twice.
  */
+@Tag("extended")
 class ArbiterRecoveryTest {
 
     private static final DatabaseArbiter ARBITER = new DatabaseArbiter(Duration.ofMinutes(2));

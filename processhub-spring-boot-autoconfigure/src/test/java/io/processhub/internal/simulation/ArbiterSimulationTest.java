@@ -13,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates clusters in which a database arbiter determines the voters.
  * {@link QuorumSimulationTest} injects bugs into this protocol.
  */
+@Tag("extended")
 class ArbiterSimulationTest {
 
     private static final DatabaseArbiter ARBITER = new DatabaseArbiter(Duration.ofSeconds(15));

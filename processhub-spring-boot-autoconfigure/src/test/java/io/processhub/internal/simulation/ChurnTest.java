@@ -11,6 +11,7 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests safety and liveness while members join and leave about once per second: no child
  * may run twice, and all must eventually run.
  */
+@Tag("extended")
 class ChurnTest {
 
     private static final int SEEDS = 1;

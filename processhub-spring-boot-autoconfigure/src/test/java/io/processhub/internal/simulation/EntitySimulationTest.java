@@ -12,6 +12,7 @@ import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -46,6 +47,7 @@ class EntitySimulationTest {
         return Stream.of(new MajorityQuorum(1, true), new DatabaseArbiter(Duration.ofSeconds(15)), new Divergence());
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("mutants")
     void simulationDetectsMutant(Mutant mutant) throws Exception {

@@ -6,11 +6,13 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests a member that returns from a long partition with outdated registry records. */
+@Tag("extended")
 class LongPartitionTest {
 
     private static final int SEEDS = 1;

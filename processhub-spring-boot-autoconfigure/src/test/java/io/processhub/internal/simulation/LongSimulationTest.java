@@ -10,6 +10,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs one cluster through many starts, stops, crashes, joins and lost messages. Set the
  * number of actions with, for example, {@code -Dprocesshub.life=10000}.
  */
+@Tag("extended")
 class LongSimulationTest {
 
     private static final int ACTIONS = Integer.getInteger("processhub.life", LongRun.size(300, 1000));

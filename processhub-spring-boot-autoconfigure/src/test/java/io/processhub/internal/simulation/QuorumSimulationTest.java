@@ -11,6 +11,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,6 +75,7 @@ class QuorumSimulationTest {
                 new StaticQuorum(3, false), new MajorityQuorum(5, true));
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("mutantsForRandomRuns")
     void simulationDetectsMutant(Mutant mutant) throws Exception {

@@ -15,11 +15,13 @@ import io.processhub.SynchronizationStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates clusters in which all five kinds of strategy throw at random. */
+@Tag("extended")
 class StrategyFaultsSimulationTest {
 
     private static final int SEEDS = 10;

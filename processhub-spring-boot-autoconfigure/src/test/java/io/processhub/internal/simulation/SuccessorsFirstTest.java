@@ -9,6 +9,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates a fast rolling deployment: voters drain as soon as their successors have
  * started at new addresses, before the successors can vote.
  */
+@Tag("extended")
 class SuccessorsFirstTest {
 
     private static final int SEEDS = 5;

@@ -15,12 +15,14 @@ import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the application with several members in this JVM. */
+@Tag("extended")
 class MonitorTakeoverTest {
 
     @Test

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+@Tag("extended")
 class HazelcastClusterTest {
 
     /** The protocol version advertised by members that start from now on. */

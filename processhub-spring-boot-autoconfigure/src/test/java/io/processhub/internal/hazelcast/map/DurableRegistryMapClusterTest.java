@@ -35,6 +35,7 @@ import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Tests a database-backed registry map on real members. */
 @NullUnmarked
+@Tag("extended")
 class DurableRegistryMapClusterTest {
 
     private static final MemberId HOLDER = new MemberId("a#1");

@@ -27,11 +27,13 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 @NullUnmarked
+@Tag("extended")
 class HazelcastStateStoreClusterTest extends StateStoreContract {
 
     @AutoClose

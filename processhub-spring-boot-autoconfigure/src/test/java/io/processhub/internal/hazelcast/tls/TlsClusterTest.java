@@ -30,6 +30,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCa.Identity;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests what TLS between members hides, whom it rejects, and certificate rotation. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class TlsClusterTest {
 
     private static final List<String> MARKERS = List.of("ARGS-MARKER", "STATE-MARKER", "CALL-MARKER", "REPLY-MARKER");

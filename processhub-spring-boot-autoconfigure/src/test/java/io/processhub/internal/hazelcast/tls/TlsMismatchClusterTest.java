@@ -32,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests that members whose TLS settings differ do not both run the children. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class TlsMismatchClusterTest {
 
     private static final String[] CHILD = { "processhub.children[0].id=only", "processhub.children[0].type=notes",

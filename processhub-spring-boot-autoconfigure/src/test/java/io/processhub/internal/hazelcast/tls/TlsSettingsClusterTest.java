@@ -18,6 +18,7 @@ import io.processhub.support.TestCa.Identity;
 import io.processhub.support.TestCluster;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests that unsuitable TLS settings are reported with their cause. */
+@Tag("extended")
 class TlsSettingsClusterTest {
 
     private final Path files;
