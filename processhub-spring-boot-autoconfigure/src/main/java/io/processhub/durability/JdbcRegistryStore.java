@@ -142,6 +142,7 @@ public final class JdbcRegistryStore implements RegistryStore {
 
     }
 
+    @SuppressWarnings("deprecation") // The replacement requires Spring Boot 4.2.
     private int[] batch(String statement, List<ChildRecord> rows, Setter setter) {
         if (rows.isEmpty()) {
             return new int[0];

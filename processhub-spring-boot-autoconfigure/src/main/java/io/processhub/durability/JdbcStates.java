@@ -126,6 +126,7 @@ public final class JdbcStates implements DurableStates {
         return (state.bytes() != null) ? state.bytes().length : 0;
     }
 
+    @SuppressWarnings("deprecation") // The replacement requires Spring Boot 4.2.
     private void write(String statement, List<Map.Entry<ChildKey, StoredState>> batch) {
         this.jdbc.batchUpdate(statement, batch, batch.size(), (row, entry) -> {
             StoredState state = entry.getValue();

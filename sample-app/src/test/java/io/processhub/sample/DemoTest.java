@@ -1,5 +1,6 @@
 package io.processhub.sample;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = { "spring.application.name=demo-test", "processhub.cluster.join.mode=single" })
+@Tag("extended")
 class DemoTest {
 
     @Test

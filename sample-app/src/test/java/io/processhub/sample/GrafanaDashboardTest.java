@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestPropertySource(properties = { "management.endpoints.web.exposure.include=prometheus",
         "processhub.partition-tolerance.strategy=majority-quorum", "sample.summary-cron=@yearly" })
+@Tag("extended")
 class GrafanaDashboardTest extends OneMemberTest {
 
     private static final Pattern METRIC = Pattern.compile("processhub_[a-z_]+");

@@ -43,9 +43,9 @@ class StartIT {
 
             JsonNode before = await().until(() -> first.api().get("/monitors/demo-ok").body().path("monitor"),
                     (monitor) -> monitor.path("member").isString());
-            boolean onFirst = before.path("member").equals(first.api().get("self").body().path("member"));
+            boolean onFirst = before.path("member").equals(first.api().get("/internal/member").body().path("member"));
             Api survivor = (onFirst ? second : first).api();
-            JsonNode survivorId = survivor.get("self").body().path("member");
+            JsonNode survivorId = survivor.get("/internal/member").body().path("member");
             (onFirst ? first : second).kill();
             await().untilAsserted(() -> assertThat(survivor.monitors()).hasSize(4).allSatisfy((monitor) -> {
                 assertThat(monitor.path("member")).isEqualTo(survivorId);

@@ -18,6 +18,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -88,6 +89,7 @@ class DiscoveryJoinClusterTest {
         assertThat(TrackedChild.peaks(this.name)).containsExactly(1, 1, 1);
     }
 
+    @Tag("extended")
     @Test
     void membersDoNotDeadlockWhenRegistryListsOnlyLiveInstances() {
         startAll(2, Alive.class, "processhub.cluster.join.mode=discovery-client");

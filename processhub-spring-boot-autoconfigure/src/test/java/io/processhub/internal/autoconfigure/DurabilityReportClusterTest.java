@@ -18,6 +18,7 @@ import io.processhub.runtime.RegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests valid and invalid durability settings and their failure reports. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("extended")
 class DurabilityReportClusterTest {
 
     private static final String PREFIX = "processhub.durability.";

@@ -24,6 +24,7 @@ import io.processhub.runtime.QuorumGuard;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -208,6 +209,7 @@ class PartitionToleranceClusterTest {
                 .hasMessageContaining("hazelcast.max.no.heartbeat.seconds is 5s, less than twice"));
     }
 
+    @Tag("extended")
     @Test
     void configuredChildStartsWithoutSplitBrainProtectionException(CapturedOutput output) {
         with("strategy=majority-quorum").withUserConfiguration(Ticker.class)

@@ -32,12 +32,14 @@ import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests that children resume from their checkpoints, on real Hazelcast members. */
+@Tag("extended")
 class CheckpointClusterTest {
 
     private static final RestartPolicy FAST = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 100,

@@ -15,6 +15,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.Gossip;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests gossip on real Hazelcast members. The fanout is one, so every update must be
  * forwarded.
  */
+@Tag("extended")
 class GossipClusterTest {
 
     private static final Gossip GOSSIP = new Gossip(1, false, Gossip.DEFAULT_INTERVAL, Duration.ofSeconds(5));

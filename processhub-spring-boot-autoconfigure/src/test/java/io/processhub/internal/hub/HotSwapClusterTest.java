@@ -16,6 +16,7 @@ import io.processhub.support.SequenceChecker;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,6 +74,7 @@ class HotSwapClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void countsHaveNoGapsThroughJoinLeaveAndRollingReplacement() throws Exception {
         int children = LongRun.size(300, 10_000);

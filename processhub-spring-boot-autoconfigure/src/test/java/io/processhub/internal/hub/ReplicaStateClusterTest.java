@@ -24,6 +24,7 @@ import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * counts. When its member leaves, a standby continues without skipping or repeating a
  * number.
  */
+@Tag("extended")
 class ReplicaStateClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);

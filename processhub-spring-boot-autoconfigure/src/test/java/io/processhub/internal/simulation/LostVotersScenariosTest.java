@@ -11,6 +11,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests when the remaining members may continue after a majority of the voters is lost or
  * appears to be.
  */
+@Tag("extended")
 class LostVotersScenariosTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
