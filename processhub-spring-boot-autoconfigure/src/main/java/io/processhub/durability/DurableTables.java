@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 import io.processhub.internal.durability.Dialect;
+import io.processhub.internal.durability.SchemaCheck;
 
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.dao.DataAccessException;
@@ -145,12 +146,15 @@ public record DurableTables(String prefix) {
     }
 
     private void create(DataSource database, String name, List<String> tables) {
+        // Even with "if not exists", a statement may wait for a table lock, and all
+        // writes would queue behind it.
+        if (!isMissingFrom(database, tables)
+                && (!tables.contains(entityTable()) || SchemaCheck.hasAlarmIndex(database, entityTable()))) {
+            return;
+        }
         byte[] script = script(name).getBytes(StandardCharsets.UTF_8);
         try {
-            ResourceDatabasePopulator populator = new ResourceDatabasePopulator(new ByteArrayResource(script));
-            // Pass block comments through, because MySQL and MariaDB execute them.
-            populator.setBlockCommentStartDelimiter("/*-");
-            populator.execute(database);
+            new ResourceDatabasePopulator(new ByteArrayResource(script)).execute(database);
         }
         catch (ScriptException ex) {
             // In PostgreSQL, "if not exists" fails if another member creates the table

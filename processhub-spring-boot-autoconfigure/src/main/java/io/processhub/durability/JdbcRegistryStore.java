@@ -1,10 +1,7 @@
 package io.processhub.durability;
 
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -16,14 +13,13 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.Json;
 import io.processhub.internal.durability.ChildColumns;
-import io.processhub.internal.durability.Dialect;
-import io.processhub.internal.durability.TimedTransactions;
+import io.processhub.internal.durability.Sql;
+import io.processhub.internal.durability.SqlExecutor;
+import io.processhub.internal.durability.SqlSession;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
-import org.jspecify.annotations.Nullable;
-
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * {@link RegistryStore} that persists a hub's registry in a database table, with one row
@@ -34,21 +30,13 @@ public final class JdbcRegistryStore implements RegistryStore {
     /** The default transaction timeout. */
     public static final Duration TIME_LIMIT = Duration.ofSeconds(3);
 
-    private static final int KEYS_PER_QUERY = 1000;
-
-    private final DataSource database;
-
-    private final JdbcTemplate jdbc;
-
-    private final TimedTransactions transactions;
+    private final SqlExecutor executor;
 
     private final String table;
 
     private final ChildColumns columns;
 
     private final Set<ChildKey> retainedKeys;
-
-    private volatile @Nullable Dialect dialect;
 
     /**
      * Create a store for one hub. The constructor does not access the database.
@@ -61,9 +49,7 @@ public final class JdbcRegistryStore implements RegistryStore {
      */
     public JdbcRegistryStore(DataSource database, DurableTables tables, String hubId, Set<ChildKey> retainedKeys,
             Duration limit) {
-        this.database = database;
-        this.jdbc = new JdbcTemplate(database);
-        this.transactions = new TimedTransactions(database, limit);
+        this.executor = new SqlExecutor(database, limit);
         this.table = tables.children();
         this.columns = new ChildColumns(hubId);
         this.retainedKeys = Set.copyOf(retainedKeys);
@@ -71,92 +57,75 @@ public final class JdbcRegistryStore implements RegistryStore {
 
     @Override
     public List<ChildRecord> load(int bucket) {
-        return this.transactions
-            .read(() -> this.jdbc.query("select * from " + this.table + " where hub_id = ? and bucket = ?",
-                    (row, number) -> ChildColumns.read(row), this.columns.hubId(), bucket));
+        return this.executor.execute((session) -> session
+            .query(new Sql("select * from " + this.table).add(where(bucket)), ChildColumns::read));
+    }
+
+    private Sql where(int bucket) {
+        return new Sql(" where hub_id = ? and bucket = ?", this.columns.hubId(), bucket);
+    }
+
+    private Sql where(int bucket, List<ChildRecord> rows) {
+        return where(bucket).andKeyIn(rows.stream().map(ChildRecord::key).toList());
     }
 
     @Override
     public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
-        List<ChildRecord> gone = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
-        this.transactions.write(() -> {
-            replace(bucket, written);
-            batch(ChildColumns.deleteStatement(this.table), gone,
-                    (statement, row) -> this.columns.setDeleteParameters(statement, bucket, row));
+        List<ChildRecord> deleted = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
+        // Concurrent transactions that lock rows in the same order cannot deadlock.
+        List<ChildRecord> sorted = written.stream().sorted(Comparator.comparing(ChildRecord::key)).toList();
+        this.executor.inTransaction((session) -> {
+            for (List<ChildRecord> part : session.split(sorted,
+                    (row) -> (row.spec().args() instanceof Json args) ? args.text().length() : 0)) {
+                replace(session, bucket, part);
+            }
+            for (List<ChildRecord> part : session.split(deleted, (_) -> 0)) {
+                delete(session, bucket, part);
+            }
+            return true;
         });
     }
 
-    private void replace(int bucket, List<ChildRecord> written) {
-        if (written.isEmpty()) {
+    private void replace(SqlSession session, int bucket, List<ChildRecord> rows) throws SQLException {
+        session.requireUnlocked(this.table, where(bucket, rows));
+        int count = session.update(session.dialect()
+            .replace(ChildColumns.of(this.table),
+                    rows.stream().map((row) -> this.columns.values(bucket, row)).toList()));
+        if (session.dialect().countsRejectedRows() && count == rows.size()) {
             return;
         }
-        // Concurrent transactions that lock rows in the same order cannot deadlock.
-        List<ChildRecord> rows = written.stream().sorted(Comparator.comparing((row) -> row.key().value())).toList();
-        int[] counts = batch(dialect().replace(ChildColumns.of(this.table)), rows,
-                (statement, row) -> this.columns.set(statement, bucket, row));
-        int rejected = dialect().countsRejectedRows() ? Arrays.stream(counts).boxed().toList().indexOf(0)
-                : firstRejected(bucket, rows);
-        if (rejected >= 0) {
-            throw new NotStoredException("the database of processhub.durability has a newer row of child '"
-                    + rows.get(rejected).key() + "', written by another side of a network partition");
+        // Read the rows back, while this transaction still locks them.
+        List<RowVersion> stored = session.query(
+                new Sql("select child_key, epoch, version from " + this.table).add(where(bucket, rows)),
+                (row) -> new RowVersion(row.getString(1), row.getLong(2), row.getLong(3)));
+        for (ChildRecord row : rows) {
+            if (!stored.contains(new RowVersion(row.key().value(), row.epoch(), row.version()))) {
+                throw new NotStoredException("the database of processhub.durability has a newer row of child '"
+                        + row.key() + "', written by another side of a network partition");
+            }
         }
-    }
-
-    /**
-     * Read the rows back, while this transaction still locks them.
-     * @return the index of the first row that was not written, or -1
-     */
-    private int firstRejected(int bucket, List<ChildRecord> rows) {
-        Set<RowVersion> stored = new HashSet<>();
-        for (int from = 0; from < rows.size(); from += KEYS_PER_QUERY) {
-            List<ChildRecord> part = rows.subList(from, Math.min(rows.size(), from + KEYS_PER_QUERY));
-            List<Object> parameters = new ArrayList<>(List.of(this.columns.hubId(), bucket));
-            part.forEach((row) -> parameters.add(row.key().value()));
-            stored.addAll(this.jdbc.query(
-                    "select child_key, epoch, version from " + this.table + " where hub_id = ? and bucket = ?"
-                            + " and child_key in (?" + ", ?".repeat(part.size() - 1) + ")",
-                    (row, number) -> new RowVersion(row.getString(1), row.getLong(2), row.getLong(3)),
-                    parameters.toArray()));
-        }
-        return rows.stream()
-            .map((row) -> stored.contains(new RowVersion(row.key().value(), row.epoch(), row.version())))
-            .toList()
-            .indexOf(false);
     }
 
     private record RowVersion(String key, long epoch, long version) {
     }
 
-    private Dialect dialect() {
-        Dialect known = this.dialect;
-        if (known == null) {
-            known = Dialect.of(this.database);
-            this.dialect = known;
-        }
-        return known;
-    }
-
-    private interface Setter {
-
-        void set(PreparedStatement statement, ChildRecord row) throws SQLException;
-
-    }
-
-    @SuppressWarnings("deprecation") // The replacement requires Spring Boot 4.2.
-    private int[] batch(String statement, List<ChildRecord> rows, Setter setter) {
-        if (rows.isEmpty()) {
-            return new int[0];
-        }
-        return Arrays.stream(this.jdbc.batchUpdate(statement, rows, rows.size(), setter::set))
-            .flatMapToInt(Arrays::stream)
-            .toArray();
+    /** Delete each row unless a newer one has replaced it. */
+    private void delete(SqlSession session, int bucket, List<ChildRecord> rows) throws SQLException {
+        session.requireUnlocked(this.table, where(bucket, rows));
+        session.update(session.dialect()
+            .deleteFrom(this.table)
+            .add(where(bucket, rows))
+            .add(" and case child_key ")
+            .each(rows, "when ? then epoch < ? or epoch = ? and version <= ?", " ",
+                    (row) -> List.of(row.key().value(), row.epoch(), row.epoch(), row.version()))
+            .add(" end"));
     }
 
     @Override
     public Set<ChildKey> stopped(Collection<ChildKey> keys) {
-        List<String> stopped = this.transactions.read(() -> this.jdbc.queryForList(
-                "select child_key from " + this.table + " where hub_id = ? and removed_at <> 0", String.class,
-                this.columns.hubId()));
+        List<String> stopped = this.executor.execute((session) -> session
+            .query(new Sql("select child_key from " + this.table + " where hub_id = ? and removed_at <> 0",
+                    this.columns.hubId()), (row) -> row.getString(1)));
         Set<ChildKey> found = stopped.stream().map(ChildKey::of).collect(Collectors.toCollection(HashSet::new));
         found.retainAll(keys);
         return found;

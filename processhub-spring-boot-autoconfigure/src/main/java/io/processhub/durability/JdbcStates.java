@@ -1,27 +1,24 @@
 package io.processhub.durability;
 
-import java.sql.ResultSet;
-import java.sql.SQLException;
+import java.sql.Types;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.durability.Columns;
-import io.processhub.internal.durability.Dialect;
-import io.processhub.internal.durability.TimedTransactions;
+import io.processhub.internal.durability.SchemaCheck;
+import io.processhub.internal.durability.Sql;
+import io.processhub.internal.durability.SqlExecutor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
-
-import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * {@link DurableStates} implementation that persists the states of a hub's children in a
@@ -35,34 +32,24 @@ public final class JdbcStates implements DurableStates {
      */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int MAX_BATCH_BYTES = 4 << 20;
+    private final SqlExecutor reads;
 
-    private final DataSource database;
-
-    private final JdbcTemplate jdbc;
-
-    private final TimedTransactions reads;
-
-    private final TimedTransactions writes;
+    private final SqlExecutor writes;
 
     private final String table;
 
     private final String hubId;
-
-    private volatile @Nullable Dialect dialect;
 
     /**
      * Create a store for one hub. The constructor does not access the database.
      * @param database the database to use
      * @param tables the table names
      * @param hubId the ID of the hub
-     * @param limit the timeout for reading a state
+     * @param limit the timeout for reading a state, and for obtaining a connection
      */
     public JdbcStates(DataSource database, DurableTables tables, String hubId, Duration limit) {
-        this.database = database;
-        this.jdbc = new JdbcTemplate(database);
-        this.reads = new TimedTransactions(database, limit);
-        this.writes = new TimedTransactions(database, WRITE_TIMEOUT);
+        this.reads = new SqlExecutor(database, limit);
+        this.writes = new SqlExecutor(database, limit, WRITE_TIMEOUT);
         this.table = tables.states();
         this.hubId = hubId;
     }
@@ -80,70 +67,63 @@ public final class JdbcStates implements DurableStates {
 
     @Override
     public @Nullable StoredState load(ChildKey key) {
-        List<StoredState> found = this.reads.read(() -> this.jdbc.query(
-                "select start_id, epoch, version, content from " + this.table + " where hub_id = ? and child_key = ?",
-                (row, number) -> read(row), this.hubId, key.value()));
+        List<StoredState> found = this.reads.execute((session) -> session
+            .query(new Sql("select child_key, start_id, epoch, version, content from " + this.table)
+                .add(where(List.of(key))), (row) -> {
+                    SchemaCheck.requireRequested(row.getString(1), List.of(key));
+                    return new StoredState(row.getLong(2), row.getLong(3), row.getLong(4), row.getBytes(5));
+                }));
         return found.isEmpty() ? null : found.getFirst();
     }
 
-    private static StoredState read(ResultSet row) throws SQLException {
-        return new StoredState(row.getLong("start_id"), row.getLong("epoch"), row.getLong("version"),
-                row.getBytes("content"));
+    private Sql where(List<ChildKey> keys) {
+        return new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
     }
 
     @Override
     public void save(Map<ChildKey, StoredState> states) {
-        // Concurrent transactions that lock rows in the same order cannot deadlock.
-        Map<ChildKey, StoredState> sorted = new TreeMap<>(Comparator.comparing(ChildKey::value));
-        sorted.putAll(states);
-        this.writes.write(() -> {
-            String statement = dialect().replace(columns(this.table));
-            List<Map.Entry<ChildKey, StoredState>> batch = new ArrayList<>();
-            long bytes = 0;
-            for (Map.Entry<ChildKey, StoredState> entry : sorted.entrySet()) {
-                bytes += size(entry.getValue());
-                if (bytes > MAX_BATCH_BYTES && !batch.isEmpty()) {
-                    write(statement, batch);
-                    batch.clear();
-                    bytes = size(entry.getValue());
-                }
-                batch.add(entry);
+        // Concurrent statements that lock rows in the same order cannot deadlock.
+        Map<ChildKey, StoredState> sorted = new TreeMap<>(states);
+        this.writes.execute((session) -> {
+            for (List<Map.Entry<ChildKey, StoredState>> part : session.split(sorted.entrySet(),
+                    (entry) -> size(entry.getValue()))) {
+                session.requireUnlocked(this.table, where(part.stream().map(Map.Entry::getKey).toList()));
+                session.update(session.dialect()
+                    .replace(columns(this.table),
+                            part.stream().map((entry) -> values(entry.getKey(), entry.getValue())).toList()));
             }
-            write(statement, batch);
+            return true;
         });
-    }
-
-    private Dialect dialect() {
-        Dialect known = this.dialect;
-        if (known == null) {
-            known = Dialect.of(this.database);
-            this.dialect = known;
-        }
-        return known;
     }
 
     private static int size(StoredState state) {
         return (state.bytes() != null) ? state.bytes().length : 0;
     }
 
-    @SuppressWarnings("deprecation") // The replacement requires Spring Boot 4.2.
-    private void write(String statement, List<Map.Entry<ChildKey, StoredState>> batch) {
-        this.jdbc.batchUpdate(statement, batch, batch.size(), (row, entry) -> {
-            StoredState state = entry.getValue();
-            row.setString(1, this.hubId);
-            row.setString(2, entry.getKey().value());
-            row.setLong(3, state.startId());
-            row.setLong(4, state.epoch());
-            row.setLong(5, state.version());
-            row.setBytes(6, state.bytes());
-        });
+    private List<Object> values(ChildKey key, StoredState state) {
+        return List.of(this.hubId, key.value(), state.startId(), state.epoch(), state.version(),
+                Sql.nullable(state.bytes(), Types.VARBINARY));
     }
 
     @Override
     public void forget(Collection<ChildKey> keys) {
-        this.writes.write(() -> this.jdbc.batchUpdate(
-                "delete from " + this.table + " where hub_id = ? and child_key = ?",
-                keys.stream().map(ChildKey::value).sorted().map((key) -> new Object[] { this.hubId, key }).toList()));
+        this.writes.execute((session) -> {
+            for (List<ChildKey> part : session.split(new TreeSet<>(keys), (_) -> 0)) {
+                // Under a wrong collation, the condition also matches the rows of other
+                // IDs.
+                List<ChildKey> stored = session
+                    .query(new Sql("select child_key from " + this.table).add(where(part)),
+                            (row) -> ChildKey.of(row.getString(1)))
+                    .stream()
+                    .filter(part::contains)
+                    .toList();
+                if (!stored.isEmpty()) {
+                    session.requireUnlocked(this.table, where(stored));
+                    session.update(session.dialect().deleteFrom(this.table).add(where(stored)));
+                }
+            }
+            return true;
+        });
     }
 
 }

@@ -1,4 +1,7 @@
-create table if not exists PROCESSHUB_CHILD (
+-- IDs must be compared exactly. MySQL and MariaDB have different names for that collation.
+set @processhub_collation = if(version() like '%MariaDB%', 'utf8mb4_nopad_bin', 'utf8mb4_0900_bin');
+
+set @processhub_ddl = concat('create table if not exists PROCESSHUB_CHILD (
     hub_id varchar(255) not null,
     bucket int not null,
     child_key varchar(512) not null,
@@ -10,9 +13,12 @@ create table if not exists PROCESSHUB_CHILD (
     start_id bigint not null,
     removed_at bigint not null,
     primary key (hub_id, bucket, child_key)
-) character set utf8mb4 /*!80017 collate utf8mb4_0900_bin */ /*M!100200 collate utf8mb4_nopad_bin */;
+) character set utf8mb4 collate ', @processhub_collation);
+prepare processhub_ddl from @processhub_ddl;
+execute processhub_ddl;
+deallocate prepare processhub_ddl;
 
-create table if not exists PROCESSHUB_STATE (
+set @processhub_ddl = concat('create table if not exists PROCESSHUB_STATE (
     hub_id varchar(255) not null,
     child_key varchar(512) not null,
     start_id bigint not null,
@@ -20,4 +26,7 @@ create table if not exists PROCESSHUB_STATE (
     version bigint not null,
     content longblob not null,
     primary key (hub_id, child_key)
-) character set utf8mb4 /*!80017 collate utf8mb4_0900_bin */ /*M!100200 collate utf8mb4_nopad_bin */;
+) character set utf8mb4 collate ', @processhub_collation);
+prepare processhub_ddl from @processhub_ddl;
+execute processhub_ddl;
+deallocate prepare processhub_ddl;

@@ -80,4 +80,8 @@ public final class MariaDbServer implements AutoCloseable {
         }
     }
 
+    public String url() {
+        return "jdbc:mariadb://127.0.0.1:" + this.port + "/hub?user=root";
+    }
+
 }

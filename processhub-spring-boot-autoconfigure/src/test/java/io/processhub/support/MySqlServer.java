@@ -95,4 +95,8 @@ public final class MySqlServer implements AutoCloseable {
         }
     }
 
+    public String url() {
+        return url("hub?user=root&sslMode=DISABLED");
+    }
+
 }

@@ -11,6 +11,7 @@ import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.durability.JdbcArbiter;
+import io.processhub.internal.durability.SchemaCheck;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
@@ -33,8 +34,6 @@ public final class DatabaseArbitration {
 
     private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
-    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
-
     private DatabaseArbitration() {
     }
 
@@ -52,7 +51,7 @@ public final class DatabaseArbitration {
             throw startFailure("Spring JDBC is not on the class path",
                     "Add org.springframework.boot:spring-boot-starter-jdbc to the application's dependencies", null);
         }
-        return Jdbc.arbiter(properties.durability(), settings, beans, ClassUtils.isPresent(HIKARI, classes));
+        return Jdbc.arbiter(properties.durability(), settings, beans);
     }
 
     private static HubStartException startFailure(String problem, String action, @Nullable Throwable cause) {
@@ -66,15 +65,14 @@ public final class DatabaseArbitration {
      */
     private static final class Jdbc {
 
-        static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans,
-                boolean hikari) {
-            DataSource database = beans.getBeanProvider(DataSource.class).getIfUnique();
+        static Arbiter arbiter(DurabilityProperties properties, HubSettings settings, ListableBeanFactory beans) {
+            DataSource database = HubDataSources.select(beans, beans.getBeanProvider(DataSource.class));
             if (database == null) {
                 List<String> names = List.of(beans.getBeanNamesForType(DataSource.class));
                 throw names.isEmpty() ? startFailure("there is no DataSource", "Set spring.datasource.url", null)
                         : startFailure(
                                 "there are several DataSources and none is @Primary: " + String.join(", ", names),
-                                "Mark one of them with @Primary", null);
+                                "Mark one of them with @Primary or @ProcessHubDataSource", null);
             }
             // Create the JdbcOperations beans now. Spring Boot runs the schema
             // initializers first, and they may create the table.
@@ -82,9 +80,8 @@ public final class DatabaseArbitration {
             });
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
-            return new JdbcArbiter(hikari ? UnpooledHikariDataSource.ifEquivalent(database, tables, answers) : database,
-                    tables, TestRows.idForArbiter(settings.hubId(), database, tables, beans),
-                    settings.lease().duration());
+            return new JdbcArbiter(HubDataSources.forArbiter(database, tables, answers), tables,
+                    TestRows.idForArbiter(settings.hubId(), database, tables, beans), settings.lease().duration());
         }
 
         /** Create or verify the table, and return whether the database is reachable. */
@@ -100,6 +97,7 @@ public final class DatabaseArbitration {
                                     + " script io/processhub/durability/arbiter-*.sql in the ProcessHub jar",
                             null);
                 }
+                SchemaCheck.reportCollation(database, tables.arbiterTable());
                 if (DurableTables.isEmbedded(database)) {
                     log.warn("The arbiter database for {} is embedded, so other members cannot reach it. Run a single"
                             + " member or configure a shared database.", STRATEGY);

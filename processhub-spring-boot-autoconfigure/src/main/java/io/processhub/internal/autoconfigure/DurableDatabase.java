@@ -9,13 +9,16 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
+import io.processhub.internal.durability.HubConnectionPool;
 import io.processhub.internal.durability.JdbcEntityStore;
+import io.processhub.internal.durability.SchemaCheck;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.runtime.EntityStore;
 import org.slf4j.Logger;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.NestedExceptionUtils;
@@ -27,10 +30,13 @@ import org.springframework.jdbc.core.JdbcOperations;
 /**
  * The application's database and the tables that store durable children.
  *
+ * @param source the {@code DataSource} bean
+ * @param connections the connections that the stores use
  * @param timeout the timeout for database operations
  * @param hubId the {@code hub_id} of the hub's rows
  */
-record DurableDatabase(DataSource source, DurableTables tables, Duration timeout, String hubId) {
+record DurableDatabase(DataSource source, DataSource connections, DurableTables tables, Duration timeout,
+        String hubId) implements DisposableBean {
 
     static final String PREFIX = "processhub.durability";
 
@@ -42,7 +48,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
      */
     static DurableDatabase prepare(DurabilityProperties properties, String hubId, ObjectProvider<DataSource> databases,
             ListableBeanFactory beans) {
-        DataSource database = databases.getIfUnique();
+        DataSource database = HubDataSources.select(beans, databases);
         if (database == null) {
             throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
         }
@@ -52,11 +58,15 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         });
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
         Duration limit = PropertyValidation.under(PREFIX, properties::checkedTimeLimit);
+        int size = PropertyValidation.under(PREFIX, properties::checkedConnections);
+        DataSource connections;
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, database)) {
                 tables.create(database);
             }
-            requireTables(tables, database);
+            boolean reachable = requireTables(tables, database);
+            connections = HubDataSources.forStores(database, size, database != databases.getIfUnique(), tables,
+                    reachable);
         }
         catch (UnsupportedDatabaseException ex) {
             throw new HubStartException(PREFIX + ".store is jdbc, but " + ex.getMessage() + ".",
@@ -68,7 +78,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
                             + tables.prefix() + "CHILD and " + tables.prefix() + "STATE: " + ex.getMessage() + ".",
                     "Grant this user select, insert, update and delete on both tables.", ex);
         }
-        return new DurableDatabase(database, tables, limit, TestRows.idForChildren(hubId, database, tables, beans));
+        return new DurableDatabase(database, connections, tables, limit,
+                TestRows.idForChildren(hubId, database, tables, beans));
     }
 
     /**
@@ -87,6 +98,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
                         "Set " + PREFIX + ".initialize-schema to always, or create the table with the script"
                                 + " io/processhub/durability/entity-*.sql in the ProcessHub jar.");
             }
+            SchemaCheck.reportCollation(this.source, table);
+            SchemaCheck.reportAlarmIndex(this.source, table);
         }
         catch (PermissionDeniedDataAccessException ex) {
             throw new HubStartException(
@@ -98,7 +111,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
                     table, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
         }
         TestRows.cleanUpEntities(this, beans);
-        return new JdbcEntityStore(this.source, this.tables, this.hubId, this.timeout);
+        return new JdbcEntityStore(this.connections, this.tables, this.hubId, this.timeout);
     }
 
     static boolean shouldCreateSchema(DurabilityProperties properties, DataSource database) {
@@ -109,7 +122,8 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         };
     }
 
-    private static void requireTables(DurableTables tables, DataSource database) {
+    /** Verify the tables, and return whether the database is reachable. */
+    private static boolean requireTables(DurableTables tables, DataSource database) {
         boolean missing;
         try {
             missing = tables.isMissingFrom(database);
@@ -120,7 +134,7 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         catch (DataAccessException | IllegalStateException ex) {
             log.warn("The database for {} is unreachable. Starts and stops are rejected until it responds: {}", PREFIX,
                     String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
-            return;
+            return false;
         }
         if (missing) {
             throw new HubStartException(
@@ -130,6 +144,9 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
                             + " io/processhub/durability/schema-*.sql in the ProcessHub jar.",
                     null);
         }
+        SchemaCheck.reportCollation(database, tables.prefix() + "CHILD");
+        SchemaCheck.reportCollation(database, tables.prefix() + "STATE");
+        return true;
     }
 
     private static HubStartException noneOf(List<String> names) {
@@ -138,8 +155,15 @@ record DurableDatabase(DataSource source, DurableTables tables, Duration timeout
         String action = names.isEmpty()
                 ? "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url;"
                         + " or define a bean of type DataSource; or set " + PREFIX + ".store to none."
-                : "Mark one of them with @Primary, or set " + PREFIX + ".store to none.";
+                : "Mark one of them with @Primary or @ProcessHubDataSource, or set " + PREFIX + ".store to none.";
         return new HubStartException(PREFIX + ".store is jdbc, but " + problem + ".", action, null);
+    }
+
+    @Override
+    public void destroy() {
+        if (this.connections instanceof HubConnectionPool pool) {
+            pool.close();
+        }
     }
 
 }

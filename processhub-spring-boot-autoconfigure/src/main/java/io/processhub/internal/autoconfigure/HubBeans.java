@@ -17,7 +17,6 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Hook;
-import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
@@ -174,13 +173,13 @@ public final class HubBeans {
 
     RegistryStore registryStore() {
         DurableDatabase database = get(DurableDatabase.class);
-        return new JdbcRegistryStore(database.source(), database.tables(), database.hubId(), configuredKeys(),
+        return new JdbcRegistryStore(database.connections(), database.tables(), database.hubId(), configuredKeys(),
                 database.timeout());
     }
 
     DurableStates durableStates() {
         DurableDatabase database = get(DurableDatabase.class);
-        return new JdbcStates(database.source(), database.tables(), database.hubId(), database.timeout());
+        return new JdbcStates(database.connections(), database.tables(), database.hubId(), database.timeout());
     }
 
     DurableStores stores() {

@@ -1,11 +1,14 @@
 package io.processhub.internal.autoconfigure;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 import javax.sql.DataSource;
 
@@ -13,7 +16,7 @@ import com.zaxxer.hikari.HikariCredentialsProvider;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.Credentials;
-import io.processhub.durability.DurableTables;
+import io.processhub.internal.durability.HubConnectionPool;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,12 +47,14 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
 
     /**
      * Return a {@code DataSource} that bypasses the pool, if its connections are known to
-     * reach the same table as pooled ones. Otherwise return the application's {@code
-     * DataSource}. The arbiter then keeps one pooled connection open.
+     * reach the same table as pooled ones. Otherwise return {@code null}.
      * @param reachable whether the database can be queried now
+     * @param hasTables tests whether the hub's tables can be read through a
+     * {@code DataSource}
      */
-    static DataSource ifEquivalent(DataSource application, DurableTables tables, boolean reachable) {
-        DataSource unpooled = new UnpooledHikariDataSource(application);
+    static @Nullable UnpooledHikariDataSource ifEquivalent(DataSource application, boolean reachable,
+            Predicate<DataSource> hasTables) {
+        UnpooledHikariDataSource unpooled = new UnpooledHikariDataSource(application);
         if (application.getClass() == HikariDataSource.class) {
             return unpooled;
         }
@@ -57,23 +62,44 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
         // a pooled connection with an unpooled one.
         try {
             if (reachable && application.isWrapperFor(HikariDataSource.class)
-                    && target(application).equals(target(unpooled)) && !tables.isArbiterMissingFrom(unpooled)) {
+                    && target(application).equals(target(unpooled)) && hasTables.test(unpooled)) {
                 return unpooled;
             }
         }
         catch (SQLException | RuntimeException ex) {
             log.debug("Failed to open a connection outside the pool", ex);
         }
-        log.info("The database arbiter keeps one connection of the application's DataSource ({}) open. Allow for that "
-                + "connection when sizing the pool.", application.getClass().getName());
-        return application;
+        return null;
     }
 
     private static List<@Nullable String> target(DataSource database) throws SQLException {
-        try (Connection connection = database.getConnection()) {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet role = statement.executeQuery("select current_user")) {
             return Arrays.<@Nullable String>asList(connection.getMetaData().getURL(),
-                    connection.getMetaData().getUserName(), connection.getCatalog(), connection.getSchema());
+                    role.next() ? role.getString(1) : null, connection.getCatalog(), connection.getSchema());
         }
+    }
+
+    /**
+     * Create a pool of these connections. It replaces them when a routing or refreshed
+     * {@code DataSource} switches to another Hikari pool, and when the user or catalog
+     * changes.
+     */
+    HubConnectionPool pool(int size, Duration maxLifetime) throws SQLException {
+        long configured = this.application.unwrap(HikariDataSource.class).getMaxLifetime();
+        return new HubConnectionPool(this, () -> {
+            HikariDataSource pool = this.application.unwrap(HikariDataSource.class);
+            return Arrays.<@Nullable Object>asList(pool, pool.getCredentials().getUsername(), pool.getCatalog());
+        }, size, (configured > 0) ? Duration.ofMillis(configured) : maxLifetime);
+    }
+
+    /**
+     * Return the name of the Hikari pool behind a {@code DataSource}, if there is one.
+     */
+    static @Nullable String poolName(DataSource application) throws SQLException {
+        return application.isWrapperFor(HikariDataSource.class)
+                ? application.unwrap(HikariDataSource.class).getPoolName() : null;
     }
 
     @Override
@@ -108,7 +134,7 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
 
     /**
      * Apply the pool's catalog, schema and initialization SQL. The transaction settings
-     * are left to the arbiter.
+     * are left to the caller.
      */
     private static void initialize(Connection connection, HikariDataSource pool) throws SQLException {
         if (pool.getCatalog() != null) {

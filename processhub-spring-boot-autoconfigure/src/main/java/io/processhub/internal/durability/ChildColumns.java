@@ -1,8 +1,8 @@
 package io.processhub.internal.durability;
 
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,36 +62,14 @@ public record ChildColumns(String hubId) {
         return new Columns(table, List.of("hub_id", "bucket", "child_key"), types, REPLACEABLE);
     }
 
-    /** Set the parameters for all columns, in column order. */
-    public void set(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
+    /** Return the values of all columns, in column order. */
+    public List<Object> values(int bucket, ChildRecord row) {
         ChildSpec spec = row.spec();
-        statement.setString(1, this.hubId);
-        statement.setInt(2, bucket);
-        statement.setString(3, row.key().value());
-        statement.setString(4, spec.type());
-        statement.setString(5, (spec.args() == null) ? null : ((Json) spec.args()).text());
-        statement.setString(6, JSON.writeValueAsString(new Options(spec.tags(), spec.metadata(), spec.restart(),
-                spec.shutdown(), spec.placement(), (row.revision() == 0) ? null : row.revision())));
-        statement.setLong(7, row.epoch());
-        statement.setLong(8, row.version());
-        statement.setLong(9, row.startId());
-        statement.setLong(10, row.removedAt());
-    }
-
-    /** Set the parameters of the {@link #deleteStatement} statement. */
-    public void setDeleteParameters(PreparedStatement statement, int bucket, ChildRecord row) throws SQLException {
-        statement.setString(1, this.hubId);
-        statement.setInt(2, bucket);
-        statement.setString(3, row.key().value());
-        statement.setLong(4, row.epoch());
-        statement.setLong(5, row.epoch());
-        statement.setLong(6, row.version());
-    }
-
-    /** Return the statement that deletes a row unless a newer row has replaced it. */
-    public static String deleteStatement(String table) {
-        return "delete from " + table
-                + " where hub_id = ? and bucket = ? and child_key = ? and (epoch < ? or epoch = ? and version <= ?)";
+        String options = JSON.writeValueAsString(new Options(spec.tags(), spec.metadata(), spec.restart(),
+                spec.shutdown(), spec.placement(), (row.revision() == 0) ? null : row.revision()));
+        return List.of(this.hubId, bucket, row.key().value(), spec.type(),
+                Sql.nullable((spec.args() == null) ? null : ((Json) spec.args()).text(), Types.VARCHAR), options,
+                row.epoch(), row.version(), row.startId(), row.removedAt());
     }
 
     public static ChildRecord read(ResultSet row) throws SQLException {

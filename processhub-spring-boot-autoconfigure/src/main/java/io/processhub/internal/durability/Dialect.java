@@ -1,7 +1,11 @@
 package io.processhub.internal.durability;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -11,7 +15,6 @@ import io.processhub.durability.UnsupportedDatabaseException;
 
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
-import org.springframework.transaction.TransactionDefinition;
 
 /**
  * The supported databases. They differ mainly in the syntax for inserting or replacing a
@@ -21,19 +24,14 @@ public enum Dialect {
 
     /** H2, in in-memory, file or server mode. */
     H2("H2", "cast(extract(epoch from current_timestamp) * 1000 as bigint)", """
-            merge into ${table} t using (values (${casts})) s (${columns})
+            merge into ${table} t using (values ${rows}) s (${columns})
                on ${same}
             when matched and ${newer} then update set ${updates}
             when not matched then insert (${columns}) values (${columns-of-s})"""),
 
-    /**
-     * PostgreSQL 9.5 or later, and databases that report that product name. The statement
-     * uses {@code select} instead of {@code values}: a driver that is configured to
-     * rewrite batches could otherwise merge the statements, and the update counts would
-     * no longer show which rows were rejected.
-     */
+    /** PostgreSQL 9.6 or later, and databases that report that product name. */
     POSTGRESQL("PostgreSQL", "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)", """
-            insert into ${table} as t (${columns}) select ${marks}
+            insert into ${table} as t (${columns}) values ${rows}
             on conflict (${keys}) do update set ${updates} where ${newer}"""),
 
     /** MySQL 8 or later. */
@@ -52,8 +50,17 @@ public enum Dialect {
      * truncate the parameters of a derived table to 65,535 bytes.
      */
     private static final String UNLESS_NEWER = """
-            insert into ${table} (${columns}) values (${marks})
-            on duplicate key update ${conditional-updates}""";
+            insert into ${table} (${columns}) values ${rows}
+            on duplicate key update
+            child_key = if(cast(child_key as binary) = cast(values(child_key) as binary), child_key, ~0 + length(child_key)),
+            ${conditional-updates}""";
+
+    /**
+     * The error code of a numeric overflow. {@link #UNLESS_NEWER} causes one, which is an
+     * error in every SQL mode, rather than overwrite the row of another ID in a table
+     * with the wrong collation.
+     */
+    static final int KEY_COLLISION = 1690;
 
     private final String product;
 
@@ -93,6 +100,10 @@ public enum Dialect {
             .orElseThrow(() -> new UnsupportedDatabaseException(product, supported()));
     }
 
+    static Dialect of(Connection connection) throws SQLException {
+        return of(connection.getMetaData().getDatabaseProductName());
+    }
+
     private static String supported() {
         return Arrays.stream(values()).map((dialect) -> dialect.product).collect(Collectors.joining(" or "));
     }
@@ -103,23 +114,29 @@ public enum Dialect {
     }
 
     /**
-     * Return whether an update count of zero identifies a row that {@link #replace}
-     * rejected. In MySQL and MariaDB the count depends on driver options, and does not
-     * distinguish a rejected row from an identical one.
+     * Return whether the update count excludes the rows that {@link #replace} rejected.
+     * In MySQL and MariaDB the count depends on driver options, and does not distinguish
+     * a rejected row from an identical one.
      */
     public boolean countsRejectedRows() {
-        return this != MYSQL && this != MARIADB;
+        return !isMySqlFamily();
+    }
+
+    public boolean isMySqlFamily() {
+        return this == MYSQL || this == MARIADB;
     }
 
     /**
-     * Return the transaction isolation level. MySQL and MariaDB use READ COMMITTED,
-     * because their default level would lock more than the written rows. Other databases
-     * keep their default, because setting a level would cost an extra query in every
-     * PostgreSQL transaction.
+     * Return a reference to a table whose rows are looked up by their keys. MySQL would
+     * scan a small table, and meet the locks on other rows.
      */
-    int isolation() {
-        return (this == MYSQL || this == MARIADB) ? TransactionDefinition.ISOLATION_READ_COMMITTED
-                : TransactionDefinition.ISOLATION_DEFAULT;
+    public String byPrimaryKey(String table) {
+        return isMySqlFamily() ? table + " force index (primary)" : table;
+    }
+
+    /** Return the beginning of a statement that deletes rows by their keys. */
+    public Sql deleteFrom(String table) {
+        return new Sql(isMySqlFamily() ? "delete " + table + " from " + byPrimaryKey(table) : "delete from " + table);
     }
 
     /** Return the name of the script that creates the tables for children and state. */
@@ -142,14 +159,15 @@ public enum Dialect {
     }
 
     /**
-     * Return the statement that inserts a row, or replaces the row with the same key
-     * unless that row is newer. Its parameters are the columns, in column order.
+     * Return the statement that inserts each row, or replaces the row with the same key
+     * unless that row is newer.
+     * @param rows the values of each row, in column order
      */
-    public String replace(Columns columns) {
+    public Sql replace(Columns columns, List<List<Object>> rows) {
         String newest = (this == POSTGRESQL) ? "excluded" : "s";
-        return this.replace.replace("${table}", columns.table())
-            .replace("${casts}", columns.each("cast(? as %2$s)"))
-            .replace("${marks}", columns.each("?"))
+        String row = "(" + columns.each((this == H2) ? "cast(? as %2$s)" : "?") + ")";
+        String text = this.replace.replace("${table}", columns.table())
+            .replace("${rows}", String.join(", ", Collections.nCopies(rows.size(), row)))
             .replace("${columns}", columns.each("%1$s"))
             .replace("${columns-of-s}", columns.each("s.%1$s"))
             .replace("${keys}", String.join(", ", columns.keys()))
@@ -161,6 +179,7 @@ public enum Dialect {
             .replace("${updates}", columns.others("%1$s = " + newest + ".%1$s"))
             .replace("${conditional-updates}", conditionalUpdates(columns))
             .replace("${newer}", columns.notNewer("t.%s", newest + ".%s"));
+        return new Sql(text, rows.stream().flatMap(List::stream).toArray());
     }
 
     /**

@@ -139,13 +139,33 @@ public final class JdbcArbiter implements Arbiter {
         used.set(connection);
         boolean good = false;
         try {
-            ArbiterRecord arbiterRecord = decide(question, connection);
+            ArbiterRecord arbiterRecord = decideWithRetry(question, connection);
             good = used.compareAndSet(connection, null) && this.cachedConnection.compareAndSet(null, connection);
             return arbiterRecord;
         }
         finally {
             if (!good) {
                 close(connection);
+            }
+        }
+    }
+
+    /**
+     * Repeat a request after a serialization failure. Members that update the row
+     * together cause one if the database's default isolation level is above READ
+     * COMMITTED.
+     */
+    private @Nullable ArbiterRecord decideWithRetry(Effect.CallArbiter question, Connection connection)
+            throws SQLException {
+        long end = System.nanoTime() + this.limit.toNanos();
+        while (true) {
+            try {
+                return decide(question, connection);
+            }
+            catch (SQLException ex) {
+                if (!"40001".equals(ex.getSQLState()) || System.nanoTime() - end > 0) {
+                    throw ex;
+                }
             }
         }
     }
@@ -181,7 +201,7 @@ public final class JdbcArbiter implements Arbiter {
     private Dialect dialect(Connection connection) throws SQLException {
         Dialect known = this.dialect;
         if (known == null) {
-            known = Dialect.of(connection.getMetaData().getDatabaseProductName());
+            known = Dialect.of(connection);
             this.dialect = known;
         }
         return known;

@@ -6,136 +6,276 @@ import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
-import io.processhub.runtime.EntityStore;
+import io.processhub.internal.runtime.ConditionalEntityStore;
+import io.processhub.internal.runtime.DueAlarm;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.jdbc.core.JdbcTemplate;
-
 /**
- * Stores entities in a database table, one row each. An update is one transaction that
- * locks the existing rows; if another member inserts a missing row first, the transaction
- * is repeated. Several hubs may share the table.
+ * Stores entities in a database table, one row each. Every write is a single statement
+ * that checks the epoch and the version, so no lock outlasts a round trip. Several hubs
+ * may share the table.
  */
-public final class JdbcEntityStore implements EntityStore {
+public final class JdbcEntityStore implements ConditionalEntityStore {
 
-    private static final int[] WRITE_TYPES = { Types.BIGINT, Types.BIGINT, Types.VARBINARY, Types.BIGINT, Types.VARCHAR,
-            Types.VARCHAR };
+    private static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
 
-    private final DataSource database;
+    private static final String EXPECTED = "epoch = ? and version between ? and ?";
 
-    private final JdbcTemplate jdbc;
-
-    private final TimedTransactions transactions;
+    private final SqlExecutor executor;
 
     private final String table;
 
     private final String hubId;
 
-    private final Duration timeout;
-
-    private volatile @Nullable Dialect dialect;
-
     /** Create a store. The database is not accessed yet. */
     public JdbcEntityStore(DataSource database, DurableTables tables, String hubId, Duration timeout) {
-        this.database = database;
-        this.jdbc = new JdbcTemplate(database);
-        this.transactions = new TimedTransactions(database, timeout);
+        this.executor = new SqlExecutor(database, timeout);
         this.table = tables.entityTable();
         this.hubId = hubId;
-        this.timeout = timeout;
-    }
-
-    @Override
-    public void update(Set<ChildKey> keys, BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change) {
-        if (keys.isEmpty()) {
-            return;
-        }
-        Set<ChildKey> sorted = new TreeSet<>(keys);
-        this.transactions.write(() -> {
-            limitIdleTime();
-            Map<ChildKey, Entry> stored = lock(sorted);
-            List<Object[]> inserts = new ArrayList<>();
-            List<Object[]> updates = new ArrayList<>();
-            List<Object[]> deletes = new ArrayList<>();
-            for (ChildKey key : sorted) {
-                Entry before = stored.get(key);
-                Entry after = change.apply(key, before);
-                if (after != before && after == null) {
-                    deletes.add(new Object[] { this.hubId, key.value() });
-                }
-                else if (after != before && after != null) {
-                    ((before == null) ? inserts : updates).add(parameters(key, after));
-                }
-            }
-            String where = " where hub_id = ? and child_key = ?";
-            this.jdbc.batchUpdate(
-                    "insert into " + this.table
-                            + " (epoch, version, content, alarm_at, hub_id, child_key) values (?, ?, ?, ?, ?, ?)",
-                    inserts, WRITE_TYPES);
-            this.jdbc.batchUpdate(
-                    "update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?" + where, updates,
-                    WRITE_TYPES);
-            this.jdbc.batchUpdate("delete from " + this.table + where, deletes);
-        });
     }
 
     /**
-     * Make PostgreSQL end this transaction if it stays idle for too long. Otherwise a
-     * paused or disconnected member would keep its rows locked.
+     * Update the entries one by one, because the update count of a statement for several
+     * rows does not show which of them were changed.
      */
-    private void limitIdleTime() {
-        Dialect known = this.dialect;
-        if (known == null) {
-            known = Dialect.of(this.database);
-            this.dialect = known;
-        }
-        if (known == Dialect.POSTGRESQL) {
-            this.jdbc.execute("set local idle_in_transaction_session_timeout = " + this.timeout.toMillis());
-        }
+    @Override
+    public void update(Set<ChildKey> keys, BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change) {
+        TreeSet<ChildKey> remaining = new TreeSet<>(keys);
+        this.executor.execute((session) -> {
+            while (!remaining.isEmpty()) {
+                Map<ChildKey, Entry> stored = read(session, remaining);
+                for (ChildKey key : List.copyOf(remaining)) {
+                    Entry before = stored.get(key);
+                    Entry after = change.apply(key, before);
+                    if (isSame(before, after) || apply(session, List.of(Write.between(key, before, after)))) {
+                        remaining.remove(key);
+                    }
+                }
+            }
+            return true;
+        });
     }
 
-    private Map<ChildKey, Entry> lock(Set<ChildKey> keys) {
-        List<Object> parameters = new ArrayList<>(List.of(this.hubId));
-        keys.forEach((key) -> parameters.add(key.value()));
+    /** With {@code useAffectedRows}, MySQL does not count a row that keeps its values. */
+    private static boolean isSame(@Nullable Entry one, @Nullable Entry other) {
+        return (one == null || other == null) ? one == null && other == null
+                : one.epoch() == other.epoch() && one.version() == other.version()
+                        && Arrays.equals(one.content(), other.content()) && Objects.equals(one.alarm(), other.alarm());
+    }
+
+    @Override
+    public Map<ChildKey, Entry> read(Collection<ChildKey> keys) {
+        return keys.isEmpty() ? Map.of() : this.executor.execute((session) -> read(session, keys));
+    }
+
+    private Map<ChildKey, Entry> read(SqlSession session, Collection<ChildKey> keys) throws SQLException {
         Map<ChildKey, Entry> stored = new HashMap<>();
-        this.jdbc.query("select child_key, epoch, version, content, alarm_at from " + this.table
-                + " where hub_id = ? and child_key in (?" + ", ?".repeat(keys.size() - 1)
-                + ") order by child_key for update", (ResultSet row) -> {
-                    stored.put(ChildKey.of(row.getString("child_key")), read(row));
-                }, parameters.toArray());
+        for (List<ChildKey> part : session.split(keys, (_) -> 0)) {
+            session
+                .query(new Sql("select " + COLUMNS + " from " + this.table).add(where(part)),
+                        (row) -> Map.entry(SchemaCheck.requireRequested(row.getString("child_key"), part), entry(row)))
+                .forEach((row) -> stored.put(row.getKey(), row.getValue()));
+        }
         return stored;
     }
 
-    private static Entry read(ResultSet row) throws SQLException {
+    private static Entry entry(ResultSet row) throws SQLException {
         Long alarm = row.getObject("alarm_at", Long.class);
         return new Entry(row.getLong("epoch"), row.getLong("version"), row.getBytes("content"),
                 (alarm != null) ? Instant.ofEpochMilli(alarm) : null);
     }
 
-    private @Nullable Object[] parameters(ChildKey key, Entry entry) {
+    @Override
+    public Set<ChildKey> write(List<Write> writes) {
+        Set<ChildKey> applied = new HashSet<>();
+        return writes.isEmpty() ? applied : this.executor.execute((session) -> {
+            // Concurrent statements that lock rows in the same order cannot deadlock.
+            Map<Class<?>, List<Write>> byKind = writes.stream()
+                .filter((write) -> !applied.contains(write.key()))
+                .sorted(Comparator.comparing(Write::key))
+                .collect(Collectors.groupingBy(Write::getClass));
+            for (List<Write> sameKind : byKind.values()) {
+                for (List<Write> part : session.split(sameKind, JdbcEntityStore::size)) {
+                    if (apply(session, part)) {
+                        applied.addAll(keys(part));
+                    }
+                }
+            }
+            return applied;
+        });
+    }
+
+    private static int size(Write write) {
+        byte[] content = switch (write) {
+            case Insert insert -> insert.entry().content();
+            case Replace replace -> replace.entry().content();
+            case Delete _ -> null;
+        };
+        return (content != null) ? content.length : 0;
+    }
+
+    /** Apply writes of one kind, and return whether all their conditions held. */
+    private boolean apply(SqlSession session, List<Write> writes) throws SQLException {
+        int count = switch (writes.getFirst()) {
+            case Insert _ -> insert(session, writes.stream().map(Insert.class::cast).toList());
+            case Replace _ -> replace(session, writes.stream().map(Replace.class::cast).toList());
+            case Delete _ -> delete(session, writes.stream().map(Delete.class::cast).toList());
+        };
+        return count == writes.size();
+    }
+
+    private int insert(SqlSession session, List<Insert> rows) throws SQLException {
+        Sql sql = new Sql("insert into " + this.table + " (" + COLUMNS + ") values ").each(rows, "(?, ?, ?, ?, ?, ?)",
+                ", ", (row) -> values(row.key(), row.entry()));
+        try {
+            return session.update(sql.add((session.dialect() == Dialect.POSTGRESQL) ? " on conflict do nothing" : ""));
+        }
+        catch (SQLException ex) {
+            if (!SqlFailure.isDuplicateKey(ex)) {
+                throw ex;
+            }
+            // Another member was first. Otherwise, reading the rows singly reports the
+            // IDs that collide.
+            for (Insert row : rows) {
+                read(session, List.of(row.key()));
+            }
+            return 0;
+        }
+    }
+
+    private int replace(SqlSession session, List<Replace> rows) throws SQLException {
+        if (session.dialect().isMySqlFamily()) {
+            return session.update(replaceInMySql(session.dialect(), rows));
+        }
+        if (rows.size() > 1) {
+            return session.update(replaceInPostgres(rows));
+        }
+        Entry entry = rows.getFirst().entry();
+        Expected expected = rows.getFirst().expected();
+        session.requireUnlocked(this.table, where(keys(rows)));
+        return session.update(new Sql("update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?",
+                entry.epoch(), entry.version(), content(entry), alarm(entry))
+            .add(where(keys(rows)))
+            .add(" and " + EXPECTED, expected.epoch(), expected.minVersion(), expected.maxVersion()));
+    }
+
+    /**
+     * Build an upsert that never inserts, because it selects only rows that it has
+     * locked. Unlike an update with a join, it looks up each row by its key whatever the
+     * table's statistics are.
+     */
+    private Sql replaceInPostgres(List<Replace> rows) {
+        return new Sql("insert into " + this.table + " (" + COLUMNS + ") select " + COLUMNS + " from (values ")
+            .each(rows, "(?, ?, ?::bigint, ?::bigint, ?::bytea, ?::bigint, ?::bigint, ?::bigint, ?::bigint)", ", ",
+                    (row) -> {
+                        List<Object> values = new ArrayList<>(values(row.key(), row.entry()));
+                        Collections.addAll(values, row.expected().epoch(), row.expected().minVersion(),
+                                row.expected().maxVersion());
+                        return values;
+                    })
+            .add(") s (" + COLUMNS + ", old_epoch, min_version, max_version), lateral (select 1 from " + this.table
+                    + " t where t.hub_id = s.hub_id and t.child_key = s.child_key and t.epoch = s.old_epoch"
+                    + " and t.version between s.min_version and s.max_version for no key update) matched"
+                    + " on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at");
+    }
+
+    /** The derived table supplies NOWAIT, which an update does not have. */
+    private Sql replaceInMySql(Dialect dialect, List<Replace> rows) {
+        String byKey = dialect.byPrimaryKey(this.table);
+        return new Sql("update (select count(*) from " + byKey).add(where(keys(rows)))
+            .add(" for update nowait) unlocked straight_join " + byKey)
+            .add(" set epoch = ")
+            .add(perRow(rows, Entry::epoch))
+            .add(", version = ")
+            .add(perRow(rows, Entry::version))
+            .add(", content = ")
+            .add(perRow(rows, JdbcEntityStore::content))
+            .add(", alarm_at = ")
+            .add(perRow(rows, JdbcEntityStore::alarm))
+            .add(whereExpected(rows, Replace::expected));
+    }
+
+    private static Sql perRow(List<Replace> rows, Function<Entry, Object> value) {
+        return new Sql("case child_key ")
+            .each(rows, "when ? then ?", " ", (row) -> List.of(row.key().value(), value.apply(row.entry())))
+            .add(" end");
+    }
+
+    private int delete(SqlSession session, List<Delete> rows) throws SQLException {
+        session.requireUnlocked(this.table, where(keys(rows)));
+        return session.update(session.dialect().deleteFrom(this.table).add(whereExpected(rows, Delete::expected)));
+    }
+
+    private <W extends Write> Sql whereExpected(List<W> rows, Function<W, Expected> condition) {
+        return where(keys(rows)).add(" and case child_key ").each(rows, "when ? then " + EXPECTED, " ", (row) -> {
+            Expected expected = condition.apply(row);
+            return List.of(row.key().value(), expected.epoch(), expected.minVersion(), expected.maxVersion());
+        }).add(" end");
+    }
+
+    private Sql where(List<ChildKey> keys) {
+        return new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
+    }
+
+    private static List<ChildKey> keys(List<? extends Write> writes) {
+        return writes.stream().map(Write::key).toList();
+    }
+
+    private List<Object> values(ChildKey key, Entry entry) {
+        return List.of(this.hubId, key.value(), entry.epoch(), entry.version(), content(entry), alarm(entry));
+    }
+
+    private static Object content(Entry entry) {
+        return Sql.nullable(entry.content(), Types.VARBINARY);
+    }
+
+    private static Object alarm(Entry entry) {
         Instant alarm = entry.alarm();
-        return new @Nullable Object[] { entry.epoch(), entry.version(), entry.content(),
-                (alarm != null) ? alarm.toEpochMilli() : null, this.hubId, key.value() };
+        return Sql.nullable((alarm != null) ? alarm.toEpochMilli() : null, Types.BIGINT);
     }
 
     @Override
+    public List<DueAlarm> findOldestDue(Instant now, @Nullable DueAlarm after, int limit) {
+        Sql sql = new Sql("select alarm_at, child_key from " + this.table + " where hub_id = ? and alarm_at <= ?",
+                this.hubId, now.toEpochMilli());
+        if (after != null) {
+            long time = after.time().toEpochMilli();
+            sql.add(" and alarm_at >= ? and (alarm_at > ? or child_key > ?)", time, time, after.key().value());
+        }
+        sql.add(" order by alarm_at, child_key limit " + limit);
+        return this.executor.execute((session) -> session.query(sql,
+                (row) -> new DueAlarm(Instant.ofEpochMilli(row.getLong(1)), ChildKey.of(row.getString(2)))));
+    }
+
+    /** The hub calls {@link #findOldestDue} instead, whose order matches the index. */
+    @Override
     public List<ChildKey> findDue(Instant now, @Nullable ChildKey after, int limit) {
-        return this.transactions.read(() -> this.jdbc.query(
-                "select child_key from " + this.table + " where hub_id = ? and alarm_at <= ? and child_key > ?"
-                        + " order by child_key limit " + limit,
-                (row, _) -> ChildKey.of(row.getString(1)), this.hubId, now.toEpochMilli(),
-                (after != null) ? after.value() : ""));
+        return findOldestDue(now, null, Integer.MAX_VALUE).stream()
+            .map(DueAlarm::key)
+            .filter((key) -> after == null || key.compareTo(after) > 0)
+            .sorted()
+            .limit(limit)
+            .toList();
     }
 
 }

@@ -1,8 +1,8 @@
 package io.processhub.internal.state;
 
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,20 +10,24 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.ConditionalEntityStore;
+import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
+import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
+import io.processhub.internal.runtime.ConditionalEntityStore.Write;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.runtime.StateQueue;
 import io.processhub.internal.runtime.StateStore;
-import io.processhub.internal.runtime.Threads;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.EntityStore;
+import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -33,18 +37,9 @@ import org.jspecify.annotations.Nullable;
  * An entity's state is written directly to the {@link EntityStore}, so it occupies no
  * memory in the cluster. The entry's epoch in that store is used to reject stale writes.
  * Any other child's state stays in the Hazelcast map, and its confirmed writes are also
- * committed to {@link DurableStates}. In both cases, concurrent writes share a
- * transaction.
+ * committed to {@link DurableStates}. In both cases, concurrent writes share a statement.
  */
 public final class DurableStateStore implements StateStore {
-
-    /**
-     * The maximum time for which a batch of writes waits for the previous transaction to
-     * finish.
-     */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
-
-    private static final Executor THREADS = Threads.virtual("processhub-store")::start;
 
     private final StateStore memory;
 
@@ -54,9 +49,9 @@ public final class DurableStateStore implements StateStore {
 
     private final Predicate<String> durable;
 
-    private final StateQueue entityQueue;
+    private final DurableWriteQueue entityQueue;
 
-    private final StateQueue commitQueue;
+    private final DurableWriteQueue commitQueue;
 
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
@@ -77,10 +72,8 @@ public final class DurableStateStore implements StateStore {
         this.nonDurable = nonDurable;
         this.entities = entities;
         this.durable = durable;
-        this.entityQueue = new StateQueue(MAX_WAIT,
-                (batch) -> CompletableFuture.supplyAsync(() -> update(batch), THREADS));
-        this.commitQueue = new StateQueue(MAX_WAIT,
-                (batch) -> CompletableFuture.supplyAsync(() -> commit(states, batch), THREADS));
+        this.entityQueue = new DurableWriteQueue(this::update);
+        this.commitQueue = new DurableWriteQueue((batch) -> commit(states, batch));
     }
 
     @Override
@@ -122,6 +115,9 @@ public final class DurableStateStore implements StateStore {
         if (!EntityKeys.isEntity(key)) {
             return this.memory.peek(key);
         }
+        if (entities() instanceof ConditionalEntityStore store) {
+            return stateOf(store.read(List.of(key)).get(key));
+        }
         AtomicReference<@Nullable StoredState> found = new AtomicReference<>();
         entities().update(Set.of(key), (_, entry) -> {
             found.set(stateOf(entry));
@@ -130,7 +126,7 @@ public final class DurableStateStore implements StateStore {
         return found.get();
     }
 
-    private static @Nullable StoredState stateOf(EntityStore.@Nullable Entry entry) {
+    private static @Nullable StoredState stateOf(@Nullable Entry entry) {
         return (entry == null) ? null
                 : new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(), entry.content());
     }
@@ -171,16 +167,58 @@ public final class DurableStateStore implements StateStore {
         Map<ChildKey, StateCommand> commands = new HashMap<>();
         batch.forEach((command) -> commands.put(command.key(), command));
         Map<ChildKey, StoredState> results = new HashMap<>();
-        entities().update(commands.keySet(), (key, entry) -> {
+        BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change = (key, entry) -> {
             StoredState before = stateOf(entry);
             StoredState after = applyToEntity(Objects.requireNonNull(commands.get(key)), before, this.writer);
             synchronized (results) {
                 results.compute(key, (_, _) -> after);
             }
-            return (after == before) ? entry : (after == null) ? null : new EntityStore.Entry(after.epoch(),
-                    after.version(), after.bytes(), StateEnvelope.alarmOf(after.bytes()));
-        });
+            return (after == before) ? entry : (after == null) ? null : entryOf(after);
+        };
+        Set<ChildKey> remaining = (entities() instanceof ConditionalEntityStore store)
+                ? writeConditionally(store, batch, change, results) : commands.keySet();
+        if (!remaining.isEmpty()) {
+            entities().update(remaining, change);
+        }
         return results;
+    }
+
+    /**
+     * Execute a batch on the assumption that no other member interferes. A save needs no
+     * read, because the store checks the rule of {@link #applyToEntity}: the same epoch,
+     * this writer, and a lower version.
+     * @return the entities whose commands have to be repeated, which is safe because
+     * commands are idempotent
+     */
+    private Set<ChildKey> writeConditionally(ConditionalEntityStore store, List<StateCommand> batch,
+            BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change, Map<ChildKey, StoredState> results) {
+        List<Write> writes = new ArrayList<>();
+        List<ChildKey> unread = new ArrayList<>();
+        for (StateCommand command : batch) {
+            if (command instanceof StateCommand.Save save && isOpenedBy(save.state(), this.writer)) {
+                StoredState state = save.state();
+                writes.add(new Replace(save.key(),
+                        new Expected(state.epoch(), (long) this.writer << 32, state.version() - 1), entryOf(state)));
+                results.put(save.key(), state);
+            }
+            else {
+                unread.add(command.key());
+            }
+        }
+        Map<ChildKey, Entry> stored = store.read(unread);
+        for (ChildKey key : unread) {
+            Entry before = stored.get(key);
+            Entry after = change.apply(key, before);
+            if (after != before) {
+                writes.add(Write.between(key, before, after));
+            }
+        }
+        Set<ChildKey> applied = store.write(writes);
+        return writes.stream().map(Write::key).filter((key) -> !applied.contains(key)).collect(Collectors.toSet());
+    }
+
+    private static Entry entryOf(StoredState state) {
+        return new Entry(state.epoch(), state.version(), state.bytes(), StateEnvelope.alarmOf(state.bytes()));
     }
 
     /**

@@ -86,8 +86,8 @@ class ExhaustedPoolShutdownClusterTest {
 
     private ConfigurableApplicationContext start() {
         return this.applications.start(Application.class, "test.database=" + this.url,
-                "processhub.durability.store=jdbc", "processhub.durability.checkpoint-delay=1h",
-                "processhub.durability.cluster-settle=1s");
+                "processhub.durability.store=jdbc", "processhub.durability.connections=0",
+                "processhub.durability.checkpoint-delay=1h", "processhub.durability.cluster-settle=1s");
     }
 
     /** Start five children and wait until each has saved a checkpoint. */

@@ -9,21 +9,27 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.ConditionalEntityStore;
+import io.processhub.internal.runtime.ConditionalEntityStore.Delete;
+import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
+import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
+import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.support.LongRun;
 import io.processhub.test.EntityStoreContract;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,38 +89,51 @@ abstract class JdbcEntityContract extends EntityStoreContract {
         assertThat(due(store())).hasSize(1);
     }
 
-    /**
-     * One transaction has locked row b and inserts row a. The other has inserted row a
-     * and inserts row b, which did not exist when it looked.
-     */
     @Test
-    void deadlockBetweenAnInsertAndALockedRowIsRetried() {
-        ChildKey a = ChildKey.of("@entity/wallet/a");
-        ChildKey b = ChildKey.of("@entity/wallet/b");
-        CompletableFuture<Boolean> firstHasRead = new CompletableFuture<>();
-        CompletableFuture<Boolean> secondHasLocked = new CompletableFuture<>();
-        Race.run(() -> store().update(Set.of(a, b), (_, entry) -> {
-            firstHasRead.complete(true);
-            secondHasLocked.join();
-            return incremented(entry);
-        }), () -> {
-            firstHasRead.join();
-            store().update(Set.of(b), (_, entry) -> incremented(entry));
-            store().update(Set.of(a, b), (_, entry) -> {
-                if (secondHasLocked.complete(true)) {
-                    // Give the other transaction time to insert. Any order must succeed.
-                    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-                }
-                return incremented(entry);
-            });
+    void batchAppliesExactlyTheWritesWhoseConditionsHold() {
+        ConditionalEntityStore store = (ConditionalEntityStore) store();
+        List<ChildKey> keys = IntStream.range(0, 7).mapToObj((i) -> ChildKey.of("@entity/wallet/ä" + i)).toList();
+        long version = (1L << 62) + 1;
+        Entry old = new Entry(5, version, null, null);
+        byte[] content = new byte[100_000];
+        new Random(1).nextBytes(content);
+        Entry next = new Entry(6, version + 2, content, Instant.EPOCH);
+        Expected holds = new Expected(5, version, version);
+        assertThat(store.write(keys.subList(0, 6).stream().map((key) -> Write.between(key, null, old)).toList()))
+            .hasSize(6);
+
+        Set<ChildKey> applied = store.write(List.of(new Replace(keys.get(0), holds, next),
+                new Replace(keys.get(1), new Expected(4, version, version), next),
+                new Replace(keys.get(2), new Expected(5, 0, version - 1), next),
+                new Replace(keys.get(3), new Expected(5, version + 1, version + 1), next),
+                new Delete(keys.get(4), new Expected(5, 0, 1)), new Delete(keys.get(5), holds),
+                new Replace(keys.get(6), holds, next)));
+
+        assertThat(applied).isSubsetOf(keys.get(0), keys.get(5));
+        Map<ChildKey, Entry> stored = store.read(keys);
+        assertThat(stored).containsOnlyKeys(keys.subList(0, 5));
+        assertThat(keys.subList(1, 5)).map(stored::get).containsOnly(old);
+        assertThat(store.write(List.of(new Replace(keys.get(1), holds, DUE), new Replace(keys.get(2), holds, next))))
+            .hasSize(2);
+        assertThat(store.read(List.of(keys.get(0), keys.get(2))).values()).hasSize(2).allSatisfy((entry) -> {
+            assertThat(entry.version()).isEqualTo(next.version());
+            assertThat(entry.content()).isEqualTo(content);
         });
-        assertThat(new JdbcTemplate(this.database)
-            .queryForList("select version from PROCESSHUB_ENTITY order by child_key", Long.class))
-            .containsExactly(2L, 3L);
     }
 
-    private static Entry incremented(@Nullable Entry entry) {
-        return new Entry(1, (entry != null) ? entry.version() + 1 : 1, null, null);
+    @Test
+    void dueAlarmsArePagedOldestFirst() {
+        ConditionalEntityStore store = (ConditionalEntityStore) store();
+        List<DueAlarm> alarms = IntStream.range(0, 9)
+            .mapToObj((i) -> new DueAlarm(Instant.ofEpochMilli(i % 3), ChildKey.of("k" + i)))
+            .sorted()
+            .toList();
+        store.write(alarms.stream()
+            .map((alarm) -> Write.between(alarm.key(), null, new Entry(1, 1, null, alarm.time())))
+            .toList());
+
+        assertThat(store.findOldestDue(Instant.ofEpochMilli(1), null, 2)).isEqualTo(alarms.subList(0, 2));
+        assertThat(store.findOldestDue(Instant.ofEpochMilli(1), alarms.get(1), 9)).isEqualTo(alarms.subList(2, 6));
     }
 
     @Test

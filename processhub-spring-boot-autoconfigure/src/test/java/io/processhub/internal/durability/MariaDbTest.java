@@ -115,4 +115,14 @@ class MariaDbTest {
 
     }
 
+    @Nested
+    class Busy extends BusyMySqlContract {
+
+        @Override
+        String url() {
+            return server.url();
+        }
+
+    }
+
 }

@@ -124,4 +124,14 @@ class MySqlTest {
 
     }
 
+    @Nested
+    class Busy extends BusyMySqlContract {
+
+        @Override
+        String url() {
+            return server.url();
+        }
+
+    }
+
 }

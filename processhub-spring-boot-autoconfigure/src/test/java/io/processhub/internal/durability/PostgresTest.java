@@ -1,15 +1,24 @@
 package io.processhub.internal.durability;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.ProcessHubTemplate;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -17,8 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -27,6 +38,8 @@ import static org.awaitility.Awaitility.await;
 /** Runs the registry, state, entity and arbiter contracts on PostgreSQL. */
 @Tag("extended")
 class PostgresTest {
+
+    private static final String SERIALIZABLE = "&options=-c%20default_transaction_isolation=serializable";
 
     @AutoClose
     private static PostgresServer postgres;
@@ -147,6 +160,87 @@ class PostgresTest {
         @Override
         DataSource database() {
             return postgres.database();
+        }
+
+    }
+
+    @Nested
+    class Busy extends BusyDatabaseContract {
+
+        @Override
+        String url() {
+            return postgres.url();
+        }
+
+        @Test
+        void currentSchemaIsNotLockedAtStartup() throws SQLException {
+            Runnable create = () -> {
+                TABLES.create(database());
+                TABLES.createForEntities(database());
+                TABLES.createForArbiter(database());
+            };
+            create.run();
+            try (Connection vacuum = database().getConnection(); Statement statement = vacuum.createStatement()) {
+                vacuum.setAutoCommit(false);
+                statement.execute(
+                        "lock PROCESSHUB_CHILD, PROCESSHUB_STATE, PROCESSHUB_ENTITY, PROCESSHUB_RULING in share update exclusive mode");
+
+                assertThat(CompletableFuture.runAsync(create)).succeedsWithin(TestApplications.LONG);
+            }
+        }
+
+        @Test
+        void concurrentWritesSucceedIfTheDefaultIsolationIsSerializable() {
+            TABLES.create(database());
+            TABLES.createForEntities(database());
+            try (HikariDataSource pool = new HikariDataSource()) {
+                pool.setJdbcUrl(url() + SERIALIZABLE);
+                pool.setAutoCommit(false);
+                Race.run(IntStream.range(0, 9).<Runnable>mapToObj((writer) -> () -> {
+                    for (int i = 0; i < 30; i++) {
+                        for (String store : List.of("entity", "state", "registry")) {
+                            write(store, pool, writer + "-" + i / 2, i, TestApplications.LONG);
+                        }
+                    }
+                }).toArray(Runnable[]::new));
+
+                assertThat(jdbc().queryForList("select 1 from PROCESSHUB_ENTITY where epoch % 2 = 1")).hasSize(9 * 15);
+                assertThat(new JdbcTemplate(pool).queryForObject("show transaction_isolation", String.class))
+                    .isEqualTo("serializable");
+            }
+        }
+
+        /**
+         * The application's pool cannot reconnect at all, so the hub must not wait for
+         * it.
+         */
+        @Test
+        void writesResumeAfterARestartBeforeTheApplicationsPoolRecovers() {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url());
+            pool.setAllowPoolSuspension(true);
+            new ApplicationContextRunner().withUserConfiguration(Application.class)
+                .withBean(DataSource.class, () -> pool)
+                .withPropertyValues(new TestCluster().properties("processhub.durability.store=jdbc",
+                        "processhub.durability.initialize-schema=always"))
+                .run((context) -> {
+                    List<Notes.NoteApi> notes = notes(context.getBean(ProcessHubTemplate.class), "n", 2);
+                    postgres.kill();
+                    pool.getHikariPoolMXBean().suspendPool();
+                    postgres.restart();
+
+                    assertThat(onEach(notes, (note) -> note.save("second"))).succeedsWithin(TestApplications.LONG);
+                });
+        }
+
+    }
+
+    @Nested
+    class ArbiterWithSerializableDefault extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return new DriverManagerDataSource(postgres.url() + SERIALIZABLE);
         }
 
     }

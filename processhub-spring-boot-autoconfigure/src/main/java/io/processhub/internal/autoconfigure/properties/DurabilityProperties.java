@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param tablePrefix Prefix of the table names. May include a database schema.
  * @param timeLimit Maximum time to wait for the database to persist a start or stop
  * before the operation is rejected.
+ * @param connections Maximum number of database connections that the hub opens outside
+ * the pool of the DataSource. If 0, the hub borrows connections from that pool.
  * @param checkpointDelay Maximum time for which checkpoints are buffered so that they can
  * be written in batches, in whole seconds. Buffered checkpoints are lost if all members
  * fail at once. If 0, each checkpoint is written before it is considered saved.
@@ -27,8 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record DurabilityProperties(@DefaultValue("none") Store store,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
         @DefaultValue(DurableTables.PREFIX) String tablePrefix, @DefaultValue("3s") Duration timeLimit,
-        @DefaultValue("1s") Duration checkpointDelay, @DefaultValue("3s") Duration clusterSettle,
-        @DefaultValue("500") int recoveryRate) {
+        @DefaultValue("4") int connections, @DefaultValue("1s") Duration checkpointDelay,
+        @DefaultValue("3s") Duration clusterSettle, @DefaultValue("500") int recoveryRate) {
 
     private static final Duration MAX_CHECKPOINT_DELAY = Duration.ofHours(1);
 
@@ -109,6 +111,17 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
                     + MAX_TIME_LIMIT.toSeconds() + " s)");
         }
         return this.timeLimit;
+    }
+
+    /**
+     * Return the validated number of connections.
+     * @throws IllegalArgumentException if it is invalid
+     */
+    public int checkedConnections() {
+        if (this.connections < 0) {
+            throw new IllegalArgumentException("connections: " + this.connections + " (expected: 0 or more)");
+        }
+        return this.connections;
     }
 
 }

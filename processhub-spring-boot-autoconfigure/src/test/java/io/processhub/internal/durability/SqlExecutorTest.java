@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-class TimedTransactionsTest {
+class SqlExecutorTest {
 
     private static final Duration LIMIT = Duration.ofMillis(300);
 
@@ -35,12 +35,12 @@ class TimedTransactionsTest {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             JdbcDataSource hanging = new JdbcDataSource();
             hanging.setUrl("jdbc:h2:tcp://127.0.0.1:" + silent.getLocalPort() + "/test");
-            TimedTransactions transactions = new TimedTransactions(hanging, LIMIT);
+            SqlExecutor executor = new SqlExecutor(hanging, LIMIT);
             int[] done = { 0 };
             for (int call = 0; call < 2; call++) {
                 assertThatExceptionOfType(NotStoredException.class)
-                    .isThrownBy(() -> transactions.write(() -> done[0]++))
-                    .withMessage("The processhub.durability database operation failed: no response within 300 ms");
+                    .isThrownBy(() -> executor.inTransaction((session) -> done[0]++))
+                    .withMessageContaining("no connection within 300 ms from org.h2.jdbcx.JdbcDataSource");
             }
             assertThat(done[0]).isZero();
         }
@@ -66,8 +66,8 @@ class TimedTransactionsTest {
             }
 
         };
-        new TimedTransactions(database, Duration.ofSeconds(30))
-            .write(() -> new JdbcTemplate(database).execute("create table t (id int)"));
+        new SqlExecutor(database, Duration.ofSeconds(30))
+            .inTransaction((session) -> session.update(new Sql("create table t (id int)")));
         assertThat(invoked).contains("commit").doesNotContain("getTransactionIsolation");
     }
 
@@ -79,16 +79,16 @@ class TimedTransactionsTest {
         JdbcTemplate jdbc = new JdbcTemplate(one);
         jdbc.execute("create table t (id int primary key, n int)");
         jdbc.update("insert into t values (1, 0)");
-        TimedTransactions transactions = new TimedTransactions(one, LIMIT);
+        SqlExecutor executor = new SqlExecutor(one, LIMIT);
         JdbcDataSource other = new JdbcDataSource();
         other.setUrl(url);
         other.setUser("sa");
         try (Connection locking = other.getConnection()) {
             locking.setAutoCommit(false);
             locking.createStatement().execute("select * from t where id = 1 for update");
-            assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> transactions.write(() -> {
-                jdbc.update("insert into t values (2, 0)");
-                jdbc.update("update t set n = 1 where id = 1");
+            assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> executor.inTransaction((session) -> {
+                session.update(new Sql("insert into t values (2, 0)"));
+                return session.update(new Sql("update t set n = 1 where id = 1"));
             }));
             locking.rollback();
         }
@@ -96,7 +96,8 @@ class TimedTransactionsTest {
         // ends.
         assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(0);
         await().ignoreExceptions()
-            .untilAsserted(() -> transactions.write(() -> jdbc.update("update t set n = 2 where id = 1")));
+            .untilAsserted(() -> executor
+                .inTransaction((session) -> session.update(new Sql("update t set n = 2 where id = 1"))));
         assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(2);
     }
 

@@ -1,0 +1,23 @@
+package io.processhub.durability;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+import org.springframework.beans.factory.annotation.Qualifier;
+
+/**
+ * Qualifier for the {@code DataSource} bean whose database holds the tables of
+ * ProcessHub. Without it, hubs use the application's primary {@code DataSource}. Declare
+ * the bean with {@code @Bean(defaultCandidate = false)}, so that it does not replace the
+ * one that Spring Boot configures.
+ */
+@Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE, ElementType.ANNOTATION_TYPE })
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Qualifier
+public @interface ProcessHubDataSource {
+
+}

@@ -1,0 +1,113 @@
+package io.processhub.internal.autoconfigure;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.durability.ProcessHubDataSource;
+import io.processhub.internal.durability.HubConnectionPool;
+import io.processhub.internal.durability.SharedPool;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.HubStartException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Selects the hub's {@code DataSource}, and obtains connections that the application
+ * cannot exhaust. A caller that holds a pooled connection while it waits for a child must
+ * not keep that child from saving its state.
+ */
+final class HubDataSources {
+
+    private static final Logger log = EscapingLogger.of(HubDataSources.class);
+
+    private static final boolean HIKARI = ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource",
+            HubDataSources.class.getClassLoader());
+
+    private static final Duration MAX_LIFETIME = Duration.ofMinutes(30);
+
+    /** The classes that are known to open a new connection on each call. */
+    private static final Set<String> UNPOOLED = Set.of("org.springframework.jdbc.datasource.DriverManagerDataSource",
+            "org.springframework.jdbc.datasource.SimpleDriverDataSource", "org.h2.jdbcx.JdbcDataSource",
+            "org.postgresql.ds.PGSimpleDataSource", "com.mysql.cj.jdbc.MysqlDataSource",
+            "org.mariadb.jdbc.MariaDbDataSource");
+
+    private HubDataSources() {
+    }
+
+    /** Return the bean with {@link ProcessHubDataSource}, or else the application's. */
+    static @Nullable DataSource select(ListableBeanFactory beans, ObjectProvider<DataSource> application) {
+        List<String> qualified = Stream.of(beans.getBeanNamesForType(DataSource.class))
+            .filter((name) -> beans.findAnnotationOnBean(name, ProcessHubDataSource.class) != null
+                    && !name.startsWith("scopedTarget."))
+            .toList();
+        if (qualified.size() > 1) {
+            throw new HubStartException(
+                    "Several DataSources have @ProcessHubDataSource: " + String.join(", ", qualified) + ".",
+                    "Remove the annotation from all but one of them.");
+        }
+        return qualified.isEmpty() ? application.getIfUnique() : beans.getBean(qualified.getFirst(), DataSource.class);
+    }
+
+    /**
+     * Return the connections for a hub's stores.
+     * @param size the number of the hub's own connections, or 0 to borrow from the source
+     * @param dedicated whether the source is not the one that the application normally
+     * uses
+     * @param reachable whether the database can be queried now
+     */
+    static DataSource forStores(DataSource source, int size, boolean dedicated, DurableTables tables,
+            boolean reachable) {
+        if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())) {
+            return (size > 0) ? new HubConnectionPool(source, () -> source, size, MAX_LIFETIME) : source;
+        }
+        String name = source.getClass().getName();
+        try {
+            if (HIKARI) {
+                name = Objects.requireNonNullElse(UnpooledHikariDataSource.poolName(source), name);
+                UnpooledHikariDataSource unpooled = (size == 0) ? null : UnpooledHikariDataSource.ifEquivalent(source,
+                        reachable, (other) -> !tables.isMissingFrom(other));
+                if (unpooled != null) {
+                    return unpooled.pool(size, MAX_LIFETIME);
+                }
+            }
+        }
+        catch (SQLException | RuntimeException ex) {
+            log.debug("Failed to unwrap the DataSource", ex);
+        }
+        if (dedicated) {
+            return source;
+        }
+        log.warn(
+                "The hub shares the connection pool {} with the application, because {}. If callers hold all its connections while"
+                        + " they wait for durable children, those children cannot save their state. Define a separate"
+                        + " DataSource bean with @ProcessHubDataSource.",
+                name, (size == 0) ? "processhub.durability.connections is 0"
+                        : "it cannot open equivalent connections outside that pool");
+        return new SharedPool(source, name);
+    }
+
+    /** Return the source of the one connection that the arbiter keeps open. */
+    static DataSource forArbiter(DataSource source, DurableTables tables, boolean reachable) {
+        DataSource unpooled = HIKARI ? UnpooledHikariDataSource.ifEquivalent(source, reachable,
+                (other) -> !tables.isArbiterMissingFrom(other)) : null;
+        if (unpooled != null) {
+            return unpooled;
+        }
+        log.info("The database arbiter keeps one connection of the application's DataSource ({}) open. Allow for that "
+                + "connection when sizing the pool.", source.getClass().getName());
+        return source;
+    }
+
+}

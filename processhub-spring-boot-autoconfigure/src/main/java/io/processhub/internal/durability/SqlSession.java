@@ -1,0 +1,216 @@
+package io.processhub.internal.durability;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes statements on a borrowed connection, each in one round trip. Unless
+ * {@link #begin} is called, the database commits each statement by itself, so a member
+ * that freezes leaves no lock behind. Used by one thread.
+ */
+public final class SqlSession {
+
+    private static final int MAX_ROWS = 100;
+
+    /** Stays below MariaDB's default packet limit even if every byte is escaped. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    private final Connection connection;
+
+    private final Dialect dialect;
+
+    private final Duration timeout;
+
+    private final CommitGuard guard;
+
+    private boolean inTransaction;
+
+    /** Reads one row of a result. */
+    public interface RowReader<T> {
+
+        T read(ResultSet row) throws SQLException;
+
+    }
+
+    /** A request that makes changes permanent. Returns its update count. */
+    interface Commit {
+
+        int send() throws SQLException;
+
+    }
+
+    /** Sends a commit unless the caller has timed out. */
+    interface CommitGuard {
+
+        int commit(Commit commit) throws SQLException;
+
+    }
+
+    /** Create a session on a connection in auto-commit mode. */
+    SqlSession(Connection connection, Dialect dialect, Duration timeout, CommitGuard guard) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.timeout = timeout;
+        this.guard = guard;
+    }
+
+    public Dialect dialect() {
+        return this.dialect;
+    }
+
+    /**
+     * Divide rows into the parts that one statement each handles. H2 gets single rows,
+     * because it cannot look up a list of values in the second column of an index.
+     */
+    public <T> List<List<T>> split(Collection<T> rows, ToIntFunction<T> size) {
+        int maxRows = (this.dialect == Dialect.H2) ? 1 : MAX_ROWS;
+        List<List<T>> parts = new ArrayList<>();
+        long bytes = 0;
+        for (T row : rows) {
+            bytes += size.applyAsInt(row);
+            if (parts.isEmpty() || parts.getLast().size() == maxRows || bytes > MAX_BYTES) {
+                parts.add(new ArrayList<>());
+                bytes = size.applyAsInt(row);
+            }
+            parts.getLast().add(row);
+        }
+        return parts;
+    }
+
+    public <T> List<T> query(Sql sql, RowReader<T> reader) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        execute(sql, (row) -> rows.add(reader.read(row)));
+        return rows;
+    }
+
+    /** Execute a statement that changes rows, and return their number. */
+    public int update(Sql sql) throws SQLException {
+        return this.inTransaction ? execute(sql, null) : this.guard.commit(() -> execute(sql, null));
+    }
+
+    /**
+     * Fail if another transaction has locked one of the rows. A write would wait for that
+     * lock and occupy a connection. PostgreSQL needs no check, because its lock timeout
+     * can be short enough.
+     */
+    public void requireUnlocked(String table, Sql where) throws SQLException {
+        if (this.dialect != Dialect.POSTGRESQL) {
+            query(new Sql("select 1 from " + this.dialect.byPrimaryKey(table)).add(where).add(" for update nowait"),
+                    (_) -> true);
+        }
+    }
+
+    private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
+        // The PostgreSQL driver sends all parts together, including the commit.
+        boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
+        String text = wrapped
+                ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
+                : sql.text();
+        try (PreparedStatement statement = this.connection.prepareStatement(text)) {
+            if (this.dialect.isMySqlFamily()) {
+                statement.setQueryTimeout(timeoutSeconds());
+            }
+            sql.bind(statement);
+            if (reader == null && !wrapped) {
+                // With execute(), the MySQL driver would first query whether the session
+                // is read-only.
+                return statement.executeUpdate();
+            }
+            int count = 0;
+            for (boolean hasRows = statement.execute(); hasRows
+                    || statement.getUpdateCount() >= 0; hasRows = statement.getMoreResults()) {
+                if (hasRows && reader != null) {
+                    try (ResultSet rows = statement.getResultSet()) {
+                        while (rows.next()) {
+                            reader.read(rows);
+                        }
+                    }
+                }
+                else {
+                    count += statement.getUpdateCount();
+                }
+            }
+            return count;
+        }
+        catch (SQLException ex) {
+            if (wrapped) {
+                try {
+                    run("rollback");
+                }
+                catch (SQLException broken) {
+                    ex.addSuppressed(broken);
+                }
+            }
+            throw ex;
+        }
+    }
+
+    /**
+     * Return the settings of one transaction. Sequential scans are disabled, because a
+     * plan that was cached for a small table stays in use while the table grows.
+     */
+    private String postgresSettings() {
+        return "set local lock_timeout = 10; set local enable_seqscan = off; set local statement_timeout = "
+                + this.timeout.toMillis();
+    }
+
+    private int timeoutSeconds() {
+        return (int) this.timeout.plusMillis(999).toSeconds();
+    }
+
+    /**
+     * Begin a transaction that the database ends, releasing its locks, if this member is
+     * silent for the timeout. H2 has no such setting.
+     */
+    void begin() throws SQLException {
+        if (this.dialect.isMySqlFamily()) {
+            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = "
+                    + timeoutSeconds() + ", session net_read_timeout = " + timeoutSeconds());
+        }
+        this.inTransaction = true;
+        this.connection.setAutoCommit(false);
+        if (this.dialect == Dialect.POSTGRESQL) {
+            run("set transaction isolation level read committed; " + postgresSettings()
+                    + "; set local idle_in_transaction_session_timeout = " + this.timeout.toMillis());
+        }
+        else if (this.dialect.isMySqlFamily()) {
+            // The default level would also lock the gaps between rows.
+            run("set transaction isolation level read committed");
+        }
+    }
+
+    void commit() throws SQLException {
+        this.guard.commit(() -> {
+            this.connection.commit();
+            return 0;
+        });
+    }
+
+    /** Roll back what is not committed, and restore the settings of the connection. */
+    void reset() throws SQLException {
+        if (this.inTransaction) {
+            this.connection.rollback();
+            this.connection.setAutoCommit(true);
+            if (this.dialect.isMySqlFamily()) {
+                run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read");
+            }
+        }
+    }
+
+    private void run(String command) throws SQLException {
+        try (Statement statement = this.connection.createStatement()) {
+            statement.execute(command);
+        }
+    }
+
+}
