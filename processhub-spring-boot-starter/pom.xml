@@ -64,6 +64,12 @@
       <artifactId>spring-boot-liquibase</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For testing an application whose requests hold connections through JPA. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The last version under an open-source license. -->
     <dependency>
       <groupId>org.liquibase</groupId>

@@ -280,3 +280,59 @@ tests:
         eval_time: 7m
         exp_samples:
           - {labels: '{alertname="ProcessHubCertificateExpires"}', value: 1}
+  - name: writes keep failing
+    interval: 1m
+    input_series:
+      - {series: 'processhub_store_writes_seconds_count{job="feeds", hub="default", instance="a", outcome="failed"}', values: '0+5x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubWritesFailing"}', value: 1}
+  - name: writes take a second each
+    interval: 1m
+    input_series:
+      - {series: 'processhub_store_writes_seconds_count{job="feeds", hub="default", instance="a", outcome="succeeded"}', values: '0+50x9'}
+      - {series: 'processhub_store_writes_seconds_sum{job="feeds", hub="default", instance="a", outcome="succeeded"}', values: '0+50x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubWritesSlow"}', value: 1}
+  - name: a write hangs
+    interval: 1m
+    input_series:
+      - {series: 'processhub_store_pending_seconds{job="feeds", hub="default", instance="a"}', values: '0+60x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubWritesSlow"}', value: 1}
+  - name: alarms fall behind
+    interval: 1m
+    input_series:
+      - {series: 'processhub_alarms_overdue_seconds{job="feeds", hub="default", instance="a"}', values: '0+40x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubAlarmsOverdue"}', value: 1}
+  - name: alarms keep failing
+    interval: 1m
+    input_series:
+      - {series: 'processhub_alarms_failing{job="feeds", hub="default", instance="a"}', values: '3+0x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubAlarmsFailing"}', value: 1}

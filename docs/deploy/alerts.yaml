@@ -57,6 +57,29 @@ groups:
           and sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m] offset 5m)) > 0
         labels: {severity: warning}
         annotations: {summary: "State checkpoints or handovers are failing in hub {{ $labels.hub }}."}
+      - alert: ProcessHubWritesFailing
+        expr: increase(processhub_store_writes_seconds_count{outcome="failed"}[2m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations: {summary: "Writes of hub {{ $labels.hub }} to its durable store are failing on {{ $labels.instance }}."}
+      - alert: ProcessHubWritesSlow
+        expr: >
+          rate(processhub_store_writes_seconds_sum{outcome="succeeded"}[2m])
+          / rate(processhub_store_writes_seconds_count{outcome="succeeded"}[2m]) > 0.5
+          or processhub_store_pending_seconds > 5
+        for: 3m
+        labels: {severity: warning}
+        annotations: {summary: "Writes of hub {{ $labels.hub }} to its durable store are slow on {{ $labels.instance }}."}
+      - alert: ProcessHubAlarmsOverdue
+        expr: max by (job, hub) (processhub_alarms_overdue_seconds) > 60
+        for: 3m
+        labels: {severity: warning}
+        annotations: {summary: "Alarms in hub {{ $labels.hub }} are more than a minute late."}
+      - alert: ProcessHubAlarmsFailing
+        expr: max by (job, hub) (processhub_alarms_failing) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations: {summary: "Alarms in hub {{ $labels.hub }} keep failing."}
       - alert: ProcessHubScheduleOverdue
         expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
         labels: {severity: warning}

@@ -101,7 +101,9 @@ public final class HubHealthIndicator implements HealthIndicator {
                             + " running continue for at most processhub.partition-tolerance.database.outage, and stop"
                             + " earlier if a member is lost.");
         }
-        if (!vitals.stalled().isEmpty()) {
+        Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> details.put("writes", problem));
+Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
+if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());
         }
         List<BlockedCode> blocked = hub.monitor().blocked((_) -> true, MAX_STACKS);

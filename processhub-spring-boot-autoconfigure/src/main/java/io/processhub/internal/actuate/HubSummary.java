@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -75,7 +76,9 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
-        if (vitals.arbiterFailure() != null) {
+        Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> warnings.add(new Warning("Writes to the durable store are failing or slow", problem)));
+Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> warnings.add(new Warning("Alarms are failing or late", problem)));
+if (vitals.arbiterFailure() != null) {
             warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
         }
         hub.sourceProblems()

@@ -5,6 +5,8 @@ import java.util.List;
 
 import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.durability.MonitoredStores;
+import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
@@ -15,7 +17,12 @@ import io.processhub.runtime.RegistryStore;
  * @param applicationBeans the names of the beans, if the application supplies the stores
  */
 record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay,
-        List<String> applicationBeans) {
+        List<String> applicationBeans, WriteMonitor monitor) {
+
+    static DurableStores monitored(RegistryStore registry, DurableStates states, Duration checkpointDelay, List<String> applicationBeans) {
+        MonitoredStores stores = new MonitoredStores(registry, states, new WriteMonitor(System::nanoTime));
+        return new DurableStores(stores, stores, checkpointDelay, applicationBeans, stores.monitor());
+    }
 
     void addTo(Config config, String hubId) {
         HazelcastConfigs.store(config, hubId, this.registry);

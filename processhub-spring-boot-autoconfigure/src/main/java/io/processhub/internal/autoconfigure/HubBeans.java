@@ -186,11 +186,11 @@ public final class HubBeans {
         Duration delay = PropertyValidation.under(DurableDatabase.PREFIX,
                 this.properties.durability()::checkedCheckpointDelay);
         if (!hasCustomStore()) {
-            return new DurableStores(get(RegistryStore.class), get(DurableStates.class), delay, List.of());
+            return DurableStores.monitored(get(RegistryStore.class), get(DurableStates.class), delay, List.of());
         }
         String registry = customStore(RegistryStore.class, "");
         String states = customStore(DurableStates.class, "");
-        return new DurableStores(CustomStores.adapt(dependency(registry, RegistryStore.class), configuredKeys()),
+        return DurableStores.monitored(CustomStores.adapt(dependency(registry, RegistryStore.class), configuredKeys()),
                 CustomStores.adapt(dependency(states, DurableStates.class)), delay, List.of(registry, states));
     }
 
@@ -314,8 +314,7 @@ public final class HubBeans {
             EntityStore entities = durable.isEmpty() ? null : entityStore(durable);
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities,
-                    types::isDurable);
+            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities, types::isDurable, get(DurableStores.class).monitor());
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 this.application.clock().getIfUnique(Clock::systemUTC));

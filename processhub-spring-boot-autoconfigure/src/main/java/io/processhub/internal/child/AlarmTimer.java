@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.AlarmListener;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Invokes a child's {@code onAlarm} method when its alarm is due. The invocation is
@@ -18,31 +18,95 @@ import org.slf4j.Logger;
  */
 final class AlarmTimer {
 
-    private static final Logger log = EscapingLogger.of(AlarmTimer.class);
-
-    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
-
     private final Incarnation incarnation;
 
     private final InstantSource clock;
 
-    private volatile boolean queued;
+    private final AlarmDispatcher dispatcher;
+
+private final AlarmFailures failures;
+
+private final AtomicInteger consecutiveFailures = new AtomicInteger();
+
+private volatile boolean queued;
+
+private volatile boolean running;
+
+private volatile boolean attempted;
 
     private volatile Duration delay = Duration.ZERO;
 
     private volatile Instant notBefore = Instant.MIN;
 
-    AlarmTimer(Incarnation incarnation, InstantSource clock) {
+    AlarmTimer(Incarnation incarnation, InstantSource clock, AlarmDispatcher dispatcher, AlarmFailures failures) {
+this.dispatcher = dispatcher;
+this.failures = failures;
         this.incarnation = incarnation;
         this.clock = clock;
     }
 
-    /** Queue the alarm if it is due. Called by one thread at a time; never blocks. */
-    void tick(Instant now) {
-        if (!this.queued && !now.isBefore(this.notBefore) && this.incarnation.claim().state().isAlarmDue(now)) {
-            this.queued = true;
-            this.incarnation.submit("onAlarm", this::deliver).thenRun(() -> this.queued = false);
+    String type() {
+        return this.incarnation.context().spec().type();
+    }
+
+    /**
+     * Queue the alarm if it is due, and return its condition. Called by one thread at a time; never blocks.
+     */
+    AlarmStatus tick(Instant now) {
+        ChildState state = this.incarnation.claim().state();
+        Instant alarm = state.isAlarmDue(now) ? state.alarm() : null;
+        if (alarm == null) {
+            return AlarmStatus.NONE;
         }
+        if (!this.queued && !now.isBefore(this.notBefore)) {
+            this.queued = true;
+            this.dispatcher.add(this);
+        }
+        if (!this.delay.isZero()) {
+            return new AlarmStatus(Duration.ZERO, 1, null);
+        }
+        return this.running ? AlarmStatus.NONE : new AlarmStatus(Duration.between(alarm, now), 0, null);
+    }
+
+    /** Put the alarm into the child's mailbox. The dispatcher has reserved a slot. */
+    void submit() {
+        CompletableFuture<Boolean> executed = CompletableFuture.completedFuture(false);
+        try {
+            executed = this.incarnation.submit("onAlarm", this::deliverInSlot);
+        }
+        finally {
+            executed.thenRun(() -> {
+                this.dispatcher.release(this);
+                this.queued = false;
+            });
+        }
+    }
+
+    private void deliverInSlot(Object bean) {
+        if (!this.dispatcher.begin(this)) {
+            return;
+        }
+        this.running = true;
+        try {
+            deliver(bean);
+        }
+        finally {
+            this.attempted = true;
+            this.running = false;
+            this.dispatcher.release(this);
+            // The next alarm must not inherit the trace or the security context of this one.
+            Threads.virtual("processhub-alarms").start(this.dispatcher::dispatch);
+        }
+    }
+
+    /** Return whether an alarm has been delivered to this incarnation. */
+    boolean wasAttempted() {
+        return this.attempted;
+    }
+
+    /** Return whether the last attempt failed and the next has not begun. */
+    boolean awaitsRetry() {
+        return !this.delay.isZero() && !this.running;
     }
 
     /** Return when the alarm is next delivered, or null if none is set. */
@@ -85,17 +149,9 @@ final class AlarmTimer {
     }
 
     private void retryLater(Throwable failure) {
-        boolean first = this.delay.isZero();
-        Duration doubled = first ? Duration.ofSeconds(1) : this.delay.multipliedBy(2);
-        this.delay = (doubled.compareTo(MAX_DELAY) < 0) ? doubled : MAX_DELAY;
+        this.delay = EntitySettings.alarmRetryDelay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
         this.notBefore = this.clock.instant().plus(this.delay);
-        if (first) {
-            log.warn("The alarm of child {} failed; retrying in 1 s.", this.incarnation.key(), failure);
-        }
-        else {
-            log.warn("The alarm of child {} failed again; retrying in {} s: {}", this.incarnation.key(),
-                    this.delay.toSeconds(), FailureText.withRoot(failure));
-        }
+        this.failures.report(this.incarnation.key(), type(), failure);
     }
 
 }

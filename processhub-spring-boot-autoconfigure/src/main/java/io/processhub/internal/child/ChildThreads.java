@@ -287,7 +287,6 @@ public final class ChildThreads {
     /** Start monitoring the children's threads. */
     public void open() {
         VirtualThreadSchedulerTuner.INSTANCE.add(this.carrierStarvation);
-        VirtualThreadSchedulerTuner.INSTANCE.add(this.host.timers());
         VirtualThreadSchedulerTuner.INSTANCE.add(this.host.monitor());
         if (!this.host.monitor().settings().addCarriers()) {
             VirtualThreadSchedulerTuner.INSTANCE.veto(this);
@@ -296,7 +295,6 @@ public final class ChildThreads {
 
     public void close() {
         VirtualThreadSchedulerTuner.INSTANCE.remove(this.carrierStarvation);
-        VirtualThreadSchedulerTuner.INSTANCE.remove(this.host.timers());
         VirtualThreadSchedulerTuner.INSTANCE.remove(this.host.monitor());
         VirtualThreadSchedulerTuner.INSTANCE.withdrawVeto(this);
         this.watch.shutdownNow();

@@ -1,5 +1,6 @@
 package io.processhub.internal.child;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,12 +24,19 @@ public final class ChildTimers implements Runnable {
 
     private final Map<Incarnation, Passivation> entities = new ConcurrentHashMap<>();
 
+    private final AlarmDispatcher dispatcher;
+
+    private final AlarmFailures failures = new AlarmFailures();
+
+    private volatile AlarmStatus status = AlarmStatus.NONE;
+
     public ChildTimers(EntitySettings settings) {
+        this.dispatcher = new AlarmDispatcher(settings.maxConcurrentAlarms());
         this.settings = settings;
     }
 
     void addAlarm(Incarnation incarnation) {
-        this.alarms.put(incarnation, new AlarmTimer(incarnation, this.settings.clock()));
+        this.alarms.put(incarnation, new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures));
     }
 
     void addEntity(Incarnation incarnation, Passivation passivation) {
@@ -52,16 +60,26 @@ public final class ChildTimers implements Runnable {
         return this.entities.size();
     }
 
+    /** Return the condition of the alarms of this member's children. */
+    public AlarmStatus alarms() {
+        return new AlarmStatus(Duration.ZERO, 0, this.failures.recent()).plus(this.status);
+    }
+
     @Override
     public synchronized void run() {
         if (this.alarms.isEmpty() && this.entities.isEmpty()) {
+            this.status = AlarmStatus.NONE;
             return;
         }
         Instant now = this.settings.clock().instant();
-        this.alarms.values().forEach((alarm) -> alarm.tick(now));
+        this.status = this.alarms.values().stream().map((alarm) -> alarm.tick(now)).reduce(AlarmStatus.NONE, AlarmStatus::plus);
+        this.dispatcher.expireSlots();
+        this.dispatcher.dispatch();
         int staying = 0;
-        for (Passivation entity : this.entities.values()) {
-            if (!entity.isRequested() && !(entity.isIdle(now) && entity.request(now))) {
+        for (Map.Entry<Incarnation, Passivation> entry : this.entities.entrySet()) {
+            Passivation entity = entry.getValue();
+            AlarmTimer alarm = alarmOf(entry.getKey());
+            if (!entity.isRequested() && !(entity.isIdle(now, alarm) && entity.request(now, alarm))) {
                 staying++;
             }
         }
@@ -70,7 +88,7 @@ public final class ChildTimers implements Runnable {
         }
     }
 
-    private record Candidate(long idleNanos, Passivation entity) {
+    private record Candidate(long idleNanos, Passivation entity, @Nullable AlarmTimer alarm) {
     }
 
     private void evict(int count, Instant now) {
@@ -78,12 +96,11 @@ public final class ChildTimers implements Runnable {
         // during the sort.
         long nanos = System.nanoTime();
         List<Candidate> candidates = new ArrayList<>();
-        this.entities.values()
-            .forEach((entity) -> candidates.add(new Candidate(nanos - entity.lastUsedNanos(), entity)));
+        this.entities.forEach((incarnation, entity) -> candidates.add(new Candidate(nanos - entity.lastUsedNanos(), entity, alarmOf(incarnation))));
         candidates.sort(Comparator.comparingLong(Candidate::idleNanos).reversed());
         int left = count;
         for (Candidate candidate : candidates) {
-            if (!candidate.entity().isRequested() && candidate.entity().request(now) && --left == 0) {
+            if (!candidate.entity().isRequested() && candidate.entity().request(now, candidate.alarm()) && --left == 0) {
                 return;
             }
         }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogRateLimiter;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -53,8 +54,9 @@ final class Passivation {
         return this.requested || this.incarnation.mailbox().isClosed();
     }
 
-    boolean isIdle(Instant now) {
-        return now.toEpochMilli() - this.gate.lastUsedMillis() >= this.idleTimeout.toMillis();
+    /** An entity that was activated only for an alarm is idle as soon as that fails. */
+    boolean isIdle(Instant now, @Nullable AlarmTimer alarm) {
+        return alarm != null && alarm.awaitsRetry() && this.gate.uses() == 0 || now.toEpochMilli() - this.gate.lastUsedMillis() >= this.idleTimeout.toMillis();
     }
 
     long lastUsedNanos() {
@@ -62,16 +64,16 @@ final class Passivation {
     }
 
     /**
-     * Start the passivation, unless the entity is busy, expects its first call, has a due
-     * alarm, or recently failed to passivate. Called by one thread at a time; never
+     * Start the passivation, unless the entity is busy, expects its first call, has a due alarm that has not failed, or recently failed to passivate. Called by one thread at a time; never
      * blocks.
      * @return whether the passivation was started
      */
-    boolean request(Instant now) {
+    boolean request(Instant now, @Nullable AlarmTimer alarm) {
         long nanos = System.nanoTime();
         long uses = this.gate.uses();
-        if (nanos - this.notBefore < 0 || uses == 0 && nanos - this.activatedAt < FIRST_CALL
-                || this.incarnation.mailbox().isBusy() || this.incarnation.claim().state().isAlarmDue(now)) {
+        boolean expectsCall = uses == 0 && nanos - this.activatedAt < FIRST_CALL && (alarm == null || !alarm.wasAttempted());
+        boolean expectsAlarm = this.incarnation.claim().state().isAlarmDue(now) && (alarm == null || !alarm.awaitsRetry());
+        if (nanos - this.notBefore < 0 || expectsCall || expectsAlarm || this.incarnation.mailbox().isBusy()) {
             return false;
         }
         this.requested = true;

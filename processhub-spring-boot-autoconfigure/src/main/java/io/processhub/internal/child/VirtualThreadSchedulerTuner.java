@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.Threads;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,9 @@ public final class VirtualThreadSchedulerTuner {
      */
     private final int maxPoolSize = Integer.getInteger("jdk.virtualThreadScheduler.maxPoolSize", Integer.MAX_VALUE);
 
-    private volatile boolean starved;
+    private final LogRateLimiter failures = new LogRateLimiter();
+
+private volatile boolean starved;
 
     private @Nullable Thread thread;
 
@@ -156,7 +159,10 @@ public final class VirtualThreadSchedulerTuner {
                 log.debug("Ignoring an unexpected interrupt of the carrier monitoring thread.", ex);
             }
             catch (RuntimeException | LinkageError ex) {
-                log.debug("Failed to monitor virtual threads; will retry.", ex);
+                String suppressed = this.failures.next(ex.getClass(), System.nanoTime());
+if (suppressed != null) {
+log.warn("Failed to monitor virtual threads; will retry{}.", suppressed, ex);
+}
             }
         }
     }

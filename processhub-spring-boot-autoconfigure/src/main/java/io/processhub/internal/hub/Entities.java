@@ -1,14 +1,19 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -16,8 +21,10 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
+import io.processhub.internal.child.AlarmStatus;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogRateLimiter;
@@ -31,8 +38,7 @@ import org.slf4j.Logger;
 /**
  * Activates an entity when it is called or its alarm is due, using an ordinary start
  * request. For each entity type, the oldest member that has the type polls the store for
- * due alarms. Once activated, an entity fires its alarm itself. If an activation fails,
- * the next poll finds the alarm again.
+ * due alarms. Once activated, an entity fires its alarm itself. {@link AlarmBacklog} limits the activations and schedules their retries.
  */
 final class Entities {
 
@@ -40,11 +46,11 @@ final class Entities {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /**
-     * The maximum number of alarms read per poll, which limits the burst of activations
-     * after an outage.
-     */
-    private static final int ALARMS_PER_POLL = 1000;
+    private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int MIN_BACKLOG = 100;
+
+    private static final int MAX_BACKLOG = 1000;
 
     private final MemberId self;
 
@@ -62,7 +68,11 @@ final class Entities {
 
     private final LogRateLimiter failures = new LogRateLimiter();
 
-    private volatile boolean closed;
+    private final int backlogLimit;
+
+private final List<Poller> pollers = new CopyOnWriteArrayList<>();
+
+private volatile boolean closed;
 
     Entities(MemberId self, Supplier<List<Member>> members, RegistryView view, Requests requests, ChildTypes types,
             StateSettings states) {
@@ -73,6 +83,7 @@ final class Entities {
         this.types = types;
         this.store = states.store();
         this.clock = states.entities().clock();
+this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
     }
 
     /**
@@ -97,13 +108,17 @@ final class Entities {
      * @param enabled whether entities may be activated now
      */
     void open(BooleanSupplier enabled) {
-        List<String> alarmed = this.types.names()
+        this.types.names()
             .stream()
             .filter((type) -> this.types.idleTimeout(type) != null && this.types.hasAlarms(type))
-            .toList();
-        if (!alarmed.isEmpty()) {
-            Threads.virtual("processhub-alarms").start(() -> pollUntilClosed(alarmed, enabled));
-        }
+            .collect(Collectors.groupingBy(this.store::forType))
+            .forEach((source, alarmed) -> this.pollers.add(new Poller(source, alarmed, enabled)));
+        this.pollers.forEach(Threads.virtual("processhub-alarms")::start);
+    }
+
+    /** Return the condition of the passivated entities' alarms that this member polls. */
+    AlarmStatus alarms() {
+        return this.pollers.stream().map((poller) -> poller.status).reduce(AlarmStatus.NONE, AlarmStatus::plus);
     }
 
     /**
@@ -112,20 +127,6 @@ final class Entities {
      */
     void close() {
         this.closed = true;
-    }
-
-    private void pollUntilClosed(List<String> alarmed, BooleanSupplier enabled) {
-        while (!this.closed) {
-            try {
-                Thread.sleep(POLL_INTERVAL);
-                if (!this.closed && enabled.getAsBoolean()) {
-                    poll(alarmed.stream().filter(this::isPoller).toList());
-                }
-            }
-            catch (InterruptedException ex) {
-                return;
-            }
-        }
     }
 
     private boolean isPoller(String type) {
@@ -137,27 +138,88 @@ final class Entities {
             .isPresent();
     }
 
-    private void poll(List<String> polled) {
-        Set<StateStore> stores = new LinkedHashSet<>(polled.stream().map(this.store::forType).toList());
-        for (StateStore source : stores) {
-            try {
-                List<ChildKey> due = source.findDueEntities(this.clock.instant(), ALARMS_PER_POLL)
-                    .stream()
-                    .filter((key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key))
-                            && this.store.forType(EntityKeys.type(key)) == source && this.view.find(key).isEmpty())
-                    .toList();
-                if (!due.isEmpty()) {
-                    this.requests.activate(due.stream().map(EntityKeys::spec).toList());
+    /** Polls one store, so that an outage of the database does not delay other alarms. */
+    private final class Poller implements Runnable {
+
+        private final StateStore source;
+
+        private final List<String> alarmed;
+
+        private final BooleanSupplier enabled;
+
+        private final AlarmBacklog backlog = new AlarmBacklog(Entities.this.backlogLimit);
+
+        private @Nullable AlarmIndex index;
+
+        private @Nullable Instant lastPoll;
+
+        private long lastSuccess = System.nanoTime();
+
+        /** Follows the application's clock, but also advances while that stands still or is set back. */
+        private Duration elapsed = Duration.ZERO;
+
+        private volatile AlarmStatus status = AlarmStatus.NONE;
+
+        Poller(StateStore source, List<String> alarmed, BooleanSupplier enabled) {
+            this.source = source;
+            this.alarmed = alarmed;
+            this.enabled = enabled;
+        }
+
+        @Override
+        public void run() {
+            long begin = System.nanoTime();
+            while (!Entities.this.closed || this.index != null) {
+                try {
+                    TimeUnit.NANOSECONDS.sleep(Math.max(POLL_INTERVAL.toNanos() - (System.nanoTime() - begin), POLL_INTERVAL.toNanos() / 2));
+                    begin = System.nanoTime();
+                    poll();
+                    this.lastSuccess = System.nanoTime();
                 }
-            }
-            catch (RuntimeException ex) {
-                String suppressed = this.failures.next(source, ex, System.nanoTime());
-                if (suppressed != null && !this.closed) {
-                    log.warn("Failed to query the alarms of passivated entities; will retry every second{}: {}",
-                            suppressed, FailureText.withRoot(ex));
+                catch (InterruptedException ex) {
+                    return;
+                }
+                catch (Exception | Error ex) {
+                    failed(ex);
                 }
             }
         }
+
+        private void poll() throws InterruptedException, ExecutionException, TimeoutException {
+            List<String> polled = (Entities.this.closed || !this.enabled.getAsBoolean()) ? List.of() : this.alarmed.stream().filter(Entities.this::isPoller).toList();
+            if (polled.isEmpty()) {
+                try (AlarmIndex _ = this.index) {
+                    this.index = null;
+                    this.status = AlarmStatus.NONE;
+                }
+                return;
+            }
+            if (this.index == null) {
+                this.index = this.source.openAlarmIndex();
+            }
+            Instant now = Entities.this.clock.instant();
+            Duration step = Duration.between(Objects.requireNonNullElse(this.lastPoll, now), now);
+            this.elapsed = this.elapsed.plus((step.compareTo(POLL_INTERVAL) > 0) ? step : POLL_INTERVAL);
+            this.lastPoll = now;
+            List<ChildKey> selected = this.backlog.select(this.index.due(now), (key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key)),
+                    (key) -> Entities.this.view.find(key).isPresent(), now, this.elapsed);
+            this.status = this.backlog.status();
+            if (!selected.isEmpty()) {
+                // Wait, because the next poll would take a pending activation for a failed one.
+                Entities.this.requests.activate(selected.stream().map(EntityKeys::spec).toList()).get(ACTIVATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        }
+
+        private void failed(Throwable failure) {
+            String cause = FailureText.withRoot(failure);
+            // An alarm may have been due ever since the last successful poll.
+            this.status = new AlarmStatus(Duration.ofNanos(System.nanoTime() - this.lastSuccess), 0, cause).plus(this.backlog.status());
+            String suppressed = Entities.this.failures.next(this.source, System.nanoTime());
+            if (suppressed != null && !Entities.this.closed && this.enabled.getAsBoolean()) {
+                log.warn("Failed to poll the alarms of passivated entities; will retry every second{}: {}", suppressed, cause);
+            }
+        }
+
     }
 
 }

@@ -36,7 +36,6 @@ import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.child.GuardedObserver;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.ShutdownFlag;
-import io.processhub.internal.child.VirtualThreadSchedulerTuner;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.protocol.CallMessage;
@@ -54,6 +53,7 @@ import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateSettings;
@@ -150,6 +150,12 @@ final class HubRun {
 
     private final ScheduleReconciler schedules;
 
+private final HubTimer timer;
+
+private final ChildTimers childTimers;
+
+private final StateStore store;
+
     private @Nullable LoadMeter loadMeter;
 
     /**
@@ -171,6 +177,9 @@ final class HubRun {
         this.map = map;
         this.arbiter = arbiter;
         this.listener = listener;
+this.timer = new HubTimer(this.hubId);
+this.childTimers = new ChildTimers(states.entities());
+this.store = states.store();
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // Use new request numbers, so that a response to a request from before the hub's
         // restart cannot match a new request.
@@ -203,7 +212,7 @@ final class HubRun {
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
                         this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                        new ExecutionMonitor(execution), new ChildTimers(states.entities()), this::isUpgraded),
+                        new ExecutionMonitor(execution), this.childTimers, this::isUpgraded),
                 this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
@@ -309,6 +318,7 @@ final class HubRun {
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
+this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this::isReady);
         Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
@@ -322,7 +332,7 @@ final class HubRun {
             // has no other way to find its children.
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
-        VirtualThreadSchedulerTuner.INSTANCE.add(this.schedules);
+        this.timer.add("start or remove schedules", this.schedules);
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
             this.loadMeter = new LoadMeter(this.hubId, sampling, this::shareOfChildren, this::post);
@@ -410,7 +420,7 @@ final class HubRun {
             this.loadMeter.close();
         }
         this.entities.close();
-        VirtualThreadSchedulerTuner.INSTANCE.remove(this.schedules);
+        this.timer.close();
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);
@@ -524,7 +534,7 @@ final class HubRun {
         Map<String, Integer> stalled = new LinkedHashMap<>();
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
         return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
-                this.coordinator.arbiterFailure(), this.arbitrated, stalled);
+                this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(), this.entities.alarms().plus(this.childTimers.alarms()));
     }
 
     /** Routes the messages and membership changes of the cluster. Never blocks. */

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import io.processhub.internal.child.AlarmStatus;
 import io.processhub.internal.protocol.StallStep;
+import io.processhub.internal.runtime.WriteMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param arbitrated whether an arbiter decides the voter set
  * @param stalled the number of children that should be running but have not run for 30 s,
  * for each of the {@link #STALL_STEPS} that has any
+ * @param writes the condition of this member's writes to durable storage
+ * @param alarms the condition of the alarms for which this member is responsible
  */
 public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterFailure,
-        boolean arbitrated, Map<String, Integer> stalled) {
+        boolean arbitrated, Map<String, Integer> stalled, WriteMonitor.Status writes, AlarmStatus alarms) {
 
     /** The IDs of the things that a stalled child can be waiting for. */
     public static final List<String> STALL_STEPS = Stream.of(StallStep.values()).map(StallStep::id).toList();

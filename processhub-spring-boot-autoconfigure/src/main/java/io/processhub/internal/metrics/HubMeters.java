@@ -10,9 +10,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -28,6 +30,7 @@ import io.processhub.Role;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.internal.state.CheckpointCounts;
 import org.jspecify.annotations.Nullable;
 
@@ -203,6 +206,17 @@ public final class HubMeters implements MeterBinder {
         checkpoints(registry, tags, "written", CheckpointCounts::written);
         checkpoints(registry, tags, "refused", CheckpointCounts::refused);
         checkpoints(registry, tags, "failed", CheckpointCounts::failed);
+        writes(registry, tags, "succeeded", WriteMonitor.Status::succeeded);
+        writes(registry, tags, "failed", WriteMonitor.Status::failed);
+        time("processhub.store.pending", (hub) -> hub.vitals().writes().pending(), "Age of the oldest unfinished write to the durable store").tags(tags).register(registry);
+        time("processhub.alarms.overdue", (hub) -> hub.isAlive() ? hub.vitals().alarms().overdue() : null, "Time for which the oldest due alarm has waited for its first attempt").tags(tags).register(registry);
+        gauge("processhub.alarms.failing", (hub) -> hub.vitals().alarms().failing(), "Due alarms whose last attempt failed").tags(tags).register(registry);
+    }
+
+    private void writes(MeterRegistry registry, Tags tags, String outcome, Function<WriteMonitor.Status, WriteMonitor.Totals> totals) {
+        FunctionTimer.builder("processhub.store.writes", this.hub, (hub) -> totals.apply(hub.vitals().writes()).count(),
+                (hub) -> totals.apply(hub.vitals().writes()).nanos(), TimeUnit.NANOSECONDS)
+            .description("Batches that this member has written to the durable store").tags(tags.and("outcome", outcome)).register(registry);
     }
 
     private void checkpoints(MeterRegistry registry, Tags tags, String outcome,

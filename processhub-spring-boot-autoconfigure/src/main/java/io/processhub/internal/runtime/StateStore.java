@@ -1,7 +1,6 @@
 package io.processhub.internal.runtime;
 
-import java.time.Instant;
-import java.util.List;
+import java.util.Collections;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
@@ -54,11 +53,14 @@ public interface StateStore {
         return this;
     }
 
-    /**
-     * Return some of the entities whose alarm is due. This method blocks.
-     */
-    default List<ChildKey> findDueEntities(Instant now, int limit) {
-        return List.of();
+    /** Create an index of the entities' alarms, which the caller must close. */
+    default AlarmIndex openAlarmIndex() {
+        return (_) -> Collections.emptyIterator();
+    }
+
+    /** Return how this member's writes to durable storage are performing. */
+    default WriteMonitor.Status durableWrites() {
+        return WriteMonitor.Status.NONE;
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import io.processhub.HubScheduled;
@@ -57,7 +58,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
     }
 
     /** A schedule that runs in one of this application's hubs. */
-    record Entry(Schedule schedule, HubParts hub, ScheduleStats stats) {
+    record Entry(Schedule schedule, HubParts hub, ScheduleStats stats, AtomicReference<@Nullable UnconfirmedRun> unconfirmed) {
     }
 
     @Override
@@ -75,7 +76,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
                 if (hub != null) {
                     register(schedule, hub);
                     found.put(schedule.childId(), new Entry(schedule, hub,
-                            new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock())));
+                            new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock()), new AtomicReference<>()));
                 }
             }
             this.entries = found;

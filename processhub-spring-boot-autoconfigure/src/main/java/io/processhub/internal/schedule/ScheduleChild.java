@@ -41,7 +41,10 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     private static final int MAX_ERROR_LENGTH = 500;
 
-    private final Schedule schedule;
+    /** How long a confirmed write counts as evidence that the store accepts writes. */
+private static final Duration RECENT_WRITE = Duration.ofSeconds(5);
+
+private final Schedule schedule;
 
     private final ScheduleStats stats;
 
@@ -51,12 +54,18 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     private final AtomicReference<@Nullable Instant> triggeredAt = new AtomicReference<>();
 
-    private volatile @Nullable ScheduleState state;
+    /** Shared by the incarnations of this child on this member. */
+private final AtomicReference<@Nullable UnconfirmedRun> unconfirmed;
+
+private volatile @Nullable ScheduleState state;
+
+private Instant savedAt = Instant.MIN;
 
     ScheduleChild(ChildContext<Void> child, HubSchedules schedules, BeanFactory beans) {
         HubSchedules.Entry entry = schedules.entry(child.key().value());
         this.schedule = entry.schedule();
         this.stats = entry.stats();
+this.unconfirmed = entry.unconfirmed();
         this.clock = schedules.clock();
         this.beans = beans;
     }
@@ -73,13 +82,20 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
      * this method by its name.
      */
     private Duration step(ChildContext<Void> child) {
-        Timetable timetable = this.schedule.timetable();
+        correctUnconfirmedRun(child);
+Timetable timetable = this.schedule.timetable();
         Instant now = this.clock.instant();
         String member = child.member().value();
         ScheduleState current = ScheduleState.of(this.state, timetable, now);
         this.stats.expect(current.nextRun());
         ScheduleState before = current;
         Run unfinished = current.running();
+        if (!current.nextRun().isAfter(now) && this.savedAt.isBefore(now.minus(RECENT_WRITE))) {
+            // Test the store with a harmless write. If the write of the start failed instead, only this member would know that the run never began.
+            save(child, current);
+            now = this.clock.instant();
+        }
+        Instant triggered = null;
         if (unfinished != null) {
             boolean repeat = this.schedule.annotation().repeatInterrupted();
             log.warn("The run of schedule {} for {} was interrupted on {}. {}", this.schedule.name(),
@@ -93,27 +109,42 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             current = current.advance(timetable, this.schedule.annotation().missed(), now, member);
         }
         else {
-            Instant triggered = this.triggeredAt.getAndSet(null);
+            triggered = this.triggeredAt.getAndSet(null);
             current = (triggered != null) ? current.start(triggered, now, member) : current;
         }
         if (current == this.state) {
             Duration left = Duration.between(now, current.nextRun());
             return (left.compareTo(POLL_INTERVAL) < 0) ? left : POLL_INTERVAL;
         }
+        Run run = current.running();
+        this.unconfirmed.set((run != null) ? new UnconfirmedRun(run, before, triggered) : null);
         save(child, current);
         if (!child.isActive()) {
             // A stop began during the write, so leave the run to the successor.
             save(child, before);
         }
-        else if (current.running() != null) {
-            execute(child, current, current.running());
+        else if (run != null) {
+            this.unconfirmed.set(null);
+            execute(child, current, run);
         }
+        this.unconfirmed.set(null);
         return Duration.ZERO;
+    }
+
+    private void correctUnconfirmedRun(ChildContext<Void> child) {
+        UnconfirmedRun known = this.unconfirmed.get();
+        if (known != null) {
+            ScheduleState stored = exportState();
+            save(child, known.isRunningIn(stored) ? known.actual() : stored);
+            this.triggeredAt.compareAndSet(null, known.trigger());
+            this.unconfirmed.set(null);
+        }
     }
 
     private void save(ChildContext<Void> child, ScheduleState next) {
         child.saveAndWait(next);
-        this.state = next;
+        this.savedAt = this.clock.instant();
+this.state = next;
         this.stats.expect(next.nextRun());
     }
 
@@ -146,7 +177,9 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         }
         Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
         this.stats.record(outcome, System.nanoTime() - begin);
-        save(child, started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant()));
+        ScheduleState ended = started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant());
+this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
+save(child, ended);
     }
 
     /** Return the stored state, or null if the first write is still pending. */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +35,8 @@ sealed interface Timetable {
      * daylight saving time repeats it, and a skipped local time is due when the gap ends.
      */
     record Cron(CronExpression expression, ZoneId zone) implements Timetable {
+
+private static final int MAX_PERIODS = 200;
 
         @Override
         public String describe() {
@@ -69,14 +71,35 @@ sealed interface Timetable {
         /** Return the first time after the given one, or {@link Instant#MAX} if none. */
         Instant next(Instant after) {
             if (this.expression.toString().strip().split("\\s+")[2].startsWith("*")) {
-                ZonedDateTime next = this.expression.next(after.atZone(this.zone));
-                return (next != null) ? next.toInstant() : Instant.MAX;
+                return nextOnWallClock(after);
             }
             LocalDateTime local = this.expression.next(LocalDateTime.ofInstant(after, this.zone));
             while (local != null && !instantOf(local).isAfter(after)) {
                 local = this.expression.next(local);
             }
             return (local != null) ? instantOf(local) : Instant.MAX;
+        }
+
+        /**
+         * Return the next instant at which the zone's clocks show a matching time. Each period between two transitions is searched with its
+         * fixed offset, because {@link CronExpression} can skip times or go backward when the offset changes.
+         */
+        private Instant nextOnWallClock(Instant after) {
+            Instant start = after.plusNanos(1);
+            // The limit ends the search for an expression that only matches skipped times.
+            for (int period = 0; period < MAX_PERIODS; period++) {
+                ZoneOffset offset = this.zone.getRules().getOffset(start);
+                LocalDateTime local = this.expression.next(LocalDateTime.ofInstant(start.minusNanos(1), offset));
+                if (local == null) {
+                    break;
+                }
+                ZoneOffsetTransition end = this.zone.getRules().nextTransition(start);
+                if (end == null || local.toInstant(offset).isBefore(end.getInstant())) {
+                    return local.toInstant(offset);
+                }
+                start = end.getInstant();
+            }
+            return Instant.MAX;
         }
 
         private Instant instantOf(LocalDateTime local) {

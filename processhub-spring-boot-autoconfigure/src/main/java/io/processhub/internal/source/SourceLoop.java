@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -67,7 +68,9 @@ final class SourceLoop {
      */
     private static final int MAX_REPORTED = 1000;
 
-    private final String name;
+    private static final int MAX_TIMEOUT_FACTOR = 16;
+
+private final String name;
 
     private final ChildSource source;
 
@@ -107,7 +110,11 @@ final class SourceLoop {
 
     private volatile @Nullable String problem;
 
-    private volatile boolean blocked;
+    /** The thread of a poll that is taking too long. */
+private volatile @Nullable Thread blocked;
+
+/** Extends the timeout after abandoned polls, in case the source is merely slow. */
+private int timeoutFactor = 1;
 
     private List<String> failures = List.of();
 
@@ -161,8 +168,9 @@ final class SourceLoop {
 
     /** Return what currently keeps the result of the source from being applied. */
     Optional<String> problem() {
-        return Optional.ofNullable(this.blocked ? "The source has not returned for more than "
-                + blockedAfter().toSeconds() + " s, at " + Arrays.toString(this.thread.getStackTrace()) : this.problem);
+        Thread reader = this.blocked;
+return Optional.ofNullable((reader != null) ? "The source has not returned for more than "
+                + blockedAfter().toSeconds() + " s, at " + Arrays.toString(reader.getStackTrace()) : this.problem);
     }
 
     private void run() {
@@ -241,37 +249,43 @@ final class SourceLoop {
         return isDue() ? apply(before, answer, taken) : Outcome.UNFINISHED;
     }
 
-    /** Read the source, and log its stack if it does not return in time. */
+    /**
+     * Read the source on another thread, which is abandoned after the timeout. Interrupting a virtual thread also closes the socket on which it is blocked.
+     */
     private SourceSnapshot readSource() throws Exception {
-        Thread reader = Thread.currentThread();
-        CountDownLatch returned = new CountDownLatch(1);
-        Thread watchdog = Threads.virtual("processhub-source-watchdog").start(() -> watch(reader, returned));
+        FutureTask<SourceSnapshot> poll = new FutureTask<>(() -> SourceSnapshot.of(this.name, this.source, this.types));
+        long begin = System.nanoTime();
+        Thread reader = Threads.virtual("processhub-source-" + this.name + "-poll").start(poll);
+        Duration timeout = this.settings.timeout().multipliedBy(this.timeoutFactor);
         try {
-            return SourceSnapshot.of(this.name, this.source, this.types);
+            if (blockedAfter().compareTo(timeout) < 0 && !reader.join(blockedAfter())) {
+                this.blocked = reader;
+                log.warn("Source {} has not returned for {} s. Its children stay as they are, and the poll is abandoned after {} s"
+                        + " (processhub.sources.timeout).", this.name, blockedAfter().toSeconds(), timeout.toSeconds(),
+                        withStackOf(reader, new Throwable("Stack of thread " + reader.getName())));
+            }
+            if (!reader.join(timeout.minusNanos(System.nanoTime() - begin))) {
+                this.timeoutFactor = Math.min(2 * this.timeoutFactor, MAX_TIMEOUT_FACTOR);
+                throw withStackOf(reader, new TimeoutException("The source did not return within " + timeout.toMillis() + " ms (processhub.sources.timeout)"));
+            }
+            if (System.nanoTime() - begin < this.settings.timeout().toNanos()) {
+                this.timeoutFactor = 1;
+            }
+            return poll.get();
+        }
+        catch (ExecutionException ex) {
+            // An InterruptedException of the source must not end this loop.
+            throw (ex.getCause() instanceof Exception cause && !(cause instanceof InterruptedException)) ? cause : ex;
         }
         finally {
-            returned.countDown();
-            watchdog.join();
+            poll.cancel(true);
+            this.blocked = null;
         }
     }
 
-    private void watch(Thread reader, CountDownLatch returned) {
-        try {
-            if (!returned.await(blockedAfter().toNanos(), TimeUnit.NANOSECONDS)) {
-                Throwable stack = new Throwable("Stack of thread " + reader.getName());
-                stack.setStackTrace(reader.getStackTrace());
-                this.blocked = true;
-                log.warn(
-                        "Source {} has not returned for {} s. Its children stay as they are until the poll returns; "
-                                + "other sources are not affected. Give the source's query a timeout.",
-                        this.name, blockedAfter().toSeconds(), stack);
-                returned.await();
-            }
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
-        this.blocked = false;
+    private static <T extends Throwable> T withStackOf(Thread thread, T throwable) {
+        throwable.setStackTrace(thread.getStackTrace());
+        return throwable;
     }
 
     private Duration blockedAfter() {

@@ -10,16 +10,20 @@ import java.time.Duration;
  * @param maxStoppedShare the largest share of a source's children that one poll may stop
  * without confirmation by further polls, from 0 to 1
  * @param stopUnlisted whether to stop a configured child when no member lists it any more
+ * @param timeout the time after which a poll is abandoned
  */
-public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted) {
+public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted, Duration timeout) {
 
-    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false);
+    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false, Duration.ofSeconds(30));
 
     public SourceSettings {
         if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
             throw new IllegalArgumentException("interval: " + interval + " (expected: more than 0, at most 365 days)");
         }
-        if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
+        if (!timeout.isPositive() || timeout.compareTo(Duration.ofDays(365)) > 0) {
+throw new IllegalArgumentException("timeout: " + timeout + " (expected: more than 0, at most 365 days)");
+}
+if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
             throw new IllegalArgumentException("max-stopped-share: " + maxStoppedShare + " (expected: 0 to 1)");
         }
     }
@@ -28,7 +32,7 @@ public record SourceSettings(Duration interval, double maxStoppedShare, boolean 
      * Return settings that allow removals of any size, for a source that is never wrong.
      */
     SourceSettings withoutRemovalLimit() {
-        return new SourceSettings(this.interval, 1, this.stopUnlisted);
+        return new SourceSettings(this.interval, 1, this.stopUnlisted, this.timeout);
     }
 
 }

@@ -1,7 +1,6 @@
 package io.processhub.internal.state;
 
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.ConditionalEntityStore;
 import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
 import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
@@ -25,6 +25,7 @@ import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
@@ -56,7 +57,7 @@ public final class DurableStateStore implements StateStore {
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
 
-    private volatile @Nullable ChildKey lastDue;
+    private final WriteMonitor monitor;
 
     /**
      * Create a store.
@@ -67,12 +68,13 @@ public final class DurableStateStore implements StateStore {
      * @param durable tests whether a child type is durable
      */
     public DurableStateStore(StateStore memory, StateStore nonDurable, DurableStates states,
-            @Nullable EntityStore entities, Predicate<String> durable) {
+            @Nullable EntityStore entities, Predicate<String> durable, WriteMonitor monitor) {
+this.monitor = monitor;
         this.memory = memory;
         this.nonDurable = nonDurable;
         this.entities = entities;
         this.durable = durable;
-        this.entityQueue = new DurableWriteQueue(this::update);
+        this.entityQueue = new DurableWriteQueue((batch) -> monitor.record(() -> update(batch)));
         this.commitQueue = new DurableWriteQueue((batch) -> commit(states, batch));
     }
 
@@ -141,15 +143,14 @@ public final class DurableStateStore implements StateStore {
                 : this.memory.delete(key, epoch);
     }
 
-    /**
-     * Return the next page of entities whose alarms are due. Each page continues after
-     * the previous one, so that alarms that keep failing cannot crowd out the others.
-     */
     @Override
-    public List<ChildKey> findDueEntities(Instant now, int limit) {
-        List<ChildKey> page = entities().findDue(now, this.lastDue, limit);
-        this.lastDue = (page.size() >= limit) ? page.getLast() : null;
-        return page;
+    public AlarmIndex openAlarmIndex() {
+        return new DurableAlarmIndex(entities());
+    }
+
+    @Override
+    public WriteMonitor.Status durableWrites() {
+        return this.monitor.status();
     }
 
     private EntityStore entities() {

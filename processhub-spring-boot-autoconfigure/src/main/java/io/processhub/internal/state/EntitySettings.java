@@ -9,20 +9,33 @@ import java.time.InstantSource;
  * @param clock the time source for alarms and idle timeouts
  * @param maxActive the number of active entities above which a member passivates some
  * @param saveTimeout how long a confirmed write, or loading an entity, may take
+ * @param maxConcurrentAlarms how many alarms a member runs at once
  */
-public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
+public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms) {
 
     public static final EntitySettings DEFAULT = new EntitySettings(InstantSource.system(), 10_000,
-            Duration.ofSeconds(5));
+            Duration.ofSeconds(5), 8);
 
     public EntitySettings {
         if (maxActive < 1) {
             throw new IllegalArgumentException("max-active-entities: " + maxActive + " (expected: 1 or more)");
         }
-        if (!saveTimeout.isPositive() || saveTimeout.compareTo(Duration.ofHours(1)) > 0) {
+        if (maxConcurrentAlarms < 1) {
+throw new IllegalArgumentException("max-concurrent-alarms: " + maxConcurrentAlarms + " (expected: 1 or more)");
+}
+if (!saveTimeout.isPositive() || saveTimeout.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException(
                     "save-timeout: " + saveTimeout + " (expected: more than 0, at most 1 hour)");
         }
     }
+
+public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
+this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms());
+}
+
+/** Return the delay after consecutive failures of an alarm: one second, doubling up to a minute. */
+public static Duration alarmRetryDelay(int failures) {
+return Duration.ofSeconds(Math.min(60, 1L << Math.min(failures - 1, 6)));
+}
 
 }

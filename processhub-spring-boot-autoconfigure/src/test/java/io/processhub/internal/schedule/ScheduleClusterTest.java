@@ -2,6 +2,7 @@ package io.processhub.internal.schedule;
 
 import java.time.Clock;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -255,6 +258,36 @@ class ScheduleClusterTest {
         this.cluster.start(1);
         awaitNext("job", "12:04");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:03");
+    }
+
+    /** The database rejects every write, or only the one that records the start. */
+    @Tag("extended")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            epoch < 0                                    | false
+            epoch < 0                                    | true
+            utf8tostring(content) not like '%startedAt%' | false
+            """)
+    void runThatCouldNotBeStoredHappensAfterTheOutage(String accepted, boolean memberCrashes) {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
+        this.cluster.properties(EVERY_MINUTE, "test.database=" + url, "processhub.durability.store=jdbc", "processhub.save-timeout=1s").start(memberCrashes ? 2 : 1);
+        awaitNext("job", "12:01");
+        TestMember member = this.cluster.awaitRunning(JOB);
+        long epoch = member.hub().find(JOB).orElseThrow().epoch();
+        jdbc.execute("alter table PROCESSHUB_STATE add constraint OUTAGE check (" + accepted + ") nocheck");
+
+        advance(30);
+        await().until(() -> member.hub().find(JOB).orElseThrow().epoch() > epoch);
+        if (memberCrashes) {
+            this.cluster.kill(member);
+        }
+        assertThat(jobs.executions).isEmpty();
+        jdbc.execute("alter table PROCESSHUB_STATE drop constraint OUTAGE");
+
+        awaitNext("job", "12:02");
+        assertThat(jobs.times("job")).containsExactly("12:01");
+        assertThat(Jobs.lastRun(this.cluster.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
     }
 
     @Test

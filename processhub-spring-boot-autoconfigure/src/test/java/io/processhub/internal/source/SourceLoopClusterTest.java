@@ -59,7 +59,7 @@ class SourceLoopClusterTest {
         };
         return new SourceLoop(ChildSources.CONFIGURATION, source, new PollerElection(hub).ofConfiguration(false), hub,
                 context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
-                new SourceSettings(Duration.ofDays(1), 1, false), (event) -> {
+                new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1)), (event) -> {
                 });
     }
 

@@ -48,6 +48,7 @@ import org.springframework.util.unit.DataSize;
  * and for loading an entity.
  * @param maxActiveEntities Number of active entities on one member above which the least
  * recently used ones are passivated.
+ * @param maxConcurrentAlarms Number of alarms that one member runs at once. Keep it below the size of any connection pool that alarms share with calls.
  * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
  * arguments, or a call's reply.
  * @param calls Queuing and execution of calls to children.
@@ -71,7 +72,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
         @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("5s") Duration saveTimeout,
-        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("10MB") DataSize maxMessageSize,
+        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms, @DefaultValue("10MB") DataSize maxMessageSize,
         @DefaultValue @NestedConfigurationProperty CallProperties calls, @DefaultValue VirtualThreads virtualThreads,
         @DefaultValue("1m") Duration startupTimeout, @DefaultValue("60s") Duration shutdownTimeout,
         @DefaultValue @NestedConfigurationProperty ClusterProperties cluster,
@@ -120,7 +121,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
         return PropertyValidation.under("processhub",
                 () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
-                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout)));
+                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout, this.maxConcurrentAlarms)));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

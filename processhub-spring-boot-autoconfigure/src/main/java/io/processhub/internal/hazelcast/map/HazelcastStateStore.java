@@ -1,9 +1,6 @@
 package io.processhub.internal.hazelcast.map;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +15,7 @@ import java.util.function.Function;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateQueue;
@@ -101,14 +99,11 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     @Override
-    public List<ChildKey> findDueEntities(Instant now, int limit) {
-        // A random sample, so that failing alarms cannot starve the others.
-        List<ChildKey> due = new ArrayList<>(this.map.findDueEntities(now));
-        Collections.shuffle(due);
-        return due.subList(0, Math.min(limit, due.size()));
-    }
+    public AlarmIndex openAlarmIndex() {
+return this.map.openAlarmIndex();
+}
 
-    private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
+private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
         StoredState state = new StoredState(claim.startId(), claim.epoch(), version, bytes);
         return submit(new StateCommand.Save(claim.key(), state), strict, (after) -> {
             StoredState there = Objects.requireNonNull(after);

@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
+import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateQueue;
 import io.processhub.runtime.StoredState;
@@ -58,13 +58,8 @@ final class StateMap {
         return (entry != null) ? entry.state() : null;
     }
 
-    /** Scan the map for entities whose alarm is due. Blocks. */
-    List<ChildKey> findDueEntities(Instant now) {
-        return this.hazelcast.<StateKey, StateEntry>getMap(this.name)
-            .keySet(new DueAlarmPredicate(now.toEpochMilli()))
-            .stream()
-            .map(StateKey::child)
-            .toList();
-    }
+    AlarmIndex openAlarmIndex() {
+return new MapAlarmIndex(this.hazelcast, this.name);
+}
 
 }

@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.map;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,11 @@ import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.test.Accessors;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.AlarmIndex;
+import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateStoreContract;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.HazelcastMembers;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 @NullUnmarked
 @Tag("extended")
@@ -166,6 +172,33 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
         ended.close();
         assertThat(new HazelcastStateStore(ended.get(0), "hub").open(claim(1)).toCompletableFuture())
             .failsWithin(Duration.ofSeconds(5));
+    }
+
+@Test
+    void alarmIndexFollowsChangesWithoutScanningTheMapForEachPoll() {
+        HazelcastStateStore writer = new HazelcastStateStore(members.get(1), "alarms");
+        IntStream.range(0, 20).forEach((id) -> setAlarm(writer, id, 1, Instant.ofEpochSecond(id * 100L)));
+        Instant now = Instant.ofEpochSecond(150);
+        try (AlarmIndex index = new HazelcastStateStore(members.get(0), "alarms").openAlarmIndex()) {
+            assertThat(index.due(now)).toIterable().hasSize(2);
+
+            for (int id = 2; id < 20; id++) {
+                DueAlarm moved = new DueAlarm(now, EntityKeys.of("cart", "c" + id));
+                setAlarm(writer, id, 2, now);
+                setAlarm(writer, id - 1, 3, null);
+                Awaitility.await().pollInterval(Duration.ofMillis(5)).untilAsserted(() -> assertThat(index.due(now)).toIterable().hasSize(2).endsWith(moved));
+            }
+            assertThat(members.get(0).getMap(HazelcastStateStore.name("alarms")).getLocalMapStats().getQueryCount()).isBetween(1L, 9L);
+
+            setAlarm(writer, 20, 1, now.plusSeconds(3600));
+            assertThat(index.due(now.plusSeconds(3600))).toIterable().hasSize(3);
+        }
+    }
+
+    private static void setAlarm(HazelcastStateStore store, int id, long version, Instant time) {
+        StateEnvelope envelope = StateEnvelope.decode(new byte[1]);
+        envelope.setAlarm(time);
+        store.save(new StateClaim(EntityKeys.of("cart", "c" + id), 0, 1), version, envelope.encode()).toCompletableFuture().join();
     }
 
 }

@@ -1,0 +1,142 @@
+package io.processhub.internal.durability;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.durability.DurableTables;
+import io.processhub.durability.JdbcRegistryStore;
+import io.processhub.durability.JdbcStates;
+import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.DueAlarm;
+import io.processhub.runtime.EntityStore.Entry;
+import io.processhub.runtime.StoredState;
+import io.processhub.support.MySqlServer;
+import io.processhub.support.PostgresServer;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Checks that no recurring statement scans a table with a million rows. The test counts the rows or pages that the database reads, and only
+ * prints the times. One connection executes all statements, first while the tables are empty, so that outdated cached plans take effect.
+ */
+@Tag("long")
+class MillionRowsTest {
+
+    private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
+
+    private static final int EXECUTIONS = 120;
+
+    private static final Entry ENTRY = new Entry(1, 1, new byte[20], null);
+
+    private long epoch = 1;
+
+    @Test
+    void postgres() {
+        try (PostgresServer server = PostgresServer.startOrSkip()) {
+            check(server.url(), "analyze ", (jdbc) -> {
+                jdbc.execute("select pg_stat_force_next_flush()");
+                return jdbc.queryForObject("select sum(heap_blks_read + heap_blks_hit + idx_blks_read + idx_blks_hit) from pg_statio_user_tables", Long.class);
+            });
+        }
+    }
+
+    @Test
+    void mySql() {
+        try (MySqlServer server = MySqlServer.startOrSkip()) {
+            check(server.url() + "&useServerPrepStmts=true&cachePrepStmts=true", "analyze table ",
+                    (jdbc) -> jdbc.query("show session status like 'Handler_read%'", (row, _) -> row.getLong(2)).stream().mapToLong(Long::longValue).sum());
+        }
+    }
+
+    private void check(String url, String analyze, ToLongFunction<JdbcTemplate> reads) {
+        try (SingleConnectionDataSource database = new SingleConnectionDataSource(url, true)) {
+            JdbcTemplate jdbc = new JdbcTemplate(database);
+            TABLES.create(database);
+            TABLES.createForEntities(database);
+        if (Dialect.of(database) == Dialect.POSTGRESQL) {
+            // The reads of autovacuum would be counted too.
+            Stream.of("ENTITY", "STATE", "CHILD").forEach((table) -> jdbc.execute("alter table PROCESSHUB_" + table + " set (autovacuum_enabled = off)"));
+        }
+Map<String, Runnable> operations = operations(database);
+            operations.values().forEach((operation) -> IntStream.range(0, 20).forEach((_) -> operation.run()));
+            fill(jdbc);
+            for (String statistics : List.of("outdated", "current")) {
+                operations.forEach((name, operation) -> {
+                    long nanos = 0;
+                    long most = 0;
+                    for (int i = 0; i < EXECUTIONS; i++) {
+                        long before = reads.applyAsLong(jdbc);
+                        long begin = System.nanoTime();
+                        operation.run();
+                        nanos += (i >= 100) ? System.nanoTime() - begin : 0;
+                        most = Math.max(most, reads.applyAsLong(jdbc) - before);
+                        // A bucket holds 1/271 of the rows.
+                        assertThat(most).as("%s, %s statistics, execution %d", name, statistics, i).isBetween(1L, name.equals("load a bucket") ? 6000L : 2000L);
+                    }
+                    System.out.printf("%s, %s statistics, %s: %.1f ms, at most %d reads%n", Dialect.of(database), statistics, name, nanos / 1e6 / (EXECUTIONS - 100), most);
+                });
+                jdbc.execute(analyze + "PROCESSHUB_ENTITY, PROCESSHUB_STATE, PROCESSHUB_CHILD");
+            }
+        }
+    }
+
+    /** Spread the alarms over 24 hours, in an order unrelated to the keys. */
+    private static void fill(JdbcTemplate jdbc) {
+        jdbc.execute("create table thousand (i bigint)");
+        jdbc.execute("insert into thousand values " + IntStream.range(0, 1000).mapToObj((i) -> "(" + i + ")").collect(Collectors.joining(",")));
+        String million = " from (select 1000000 + a.i * 1000 + b.i as n from thousand a, thousand b) numbers order by n";
+        jdbc.execute("insert into PROCESSHUB_ENTITY select 'hub', concat('k', n), 1, 1, 'state', mod(n * 7919, 1000000) * 86" + million);
+        jdbc.execute("insert into PROCESSHUB_STATE select 'hub', concat('k', n), 1, 1, 1, 'state'" + million);
+        jdbc.update("insert into PROCESSHUB_CHILD select 'hub', floor(n / 3690) - 271, concat('k', n), 'worker', null, ?, 1, 1, 1, 0" + million,
+                new ChildColumns("hub").values(7, JdbcRegistryContract.row("a", 1, 1, 1, 0)).get(5));
+    }
+
+    private Map<String, Runnable> operations(DataSource database) {
+        JdbcEntityStore entities = new JdbcEntityStore(database, TABLES, "hub", TestApplications.LONG);
+        JdbcStates states = new JdbcStates(database, TABLES, "hub", TestApplications.LONG);
+        JdbcRegistryStore registry = new JdbcRegistryStore(database, TABLES, "hub", Set.of(), TestApplications.LONG);
+        Map<String, Runnable> operations = new LinkedHashMap<>();
+        operations.put("poll 700 due alarms", () -> entities.findOldestDue(Instant.ofEpochSecond(60), null, 5000));
+        operations.put("page through a backlog", () -> entities.findOldestDue(Instant.ofEpochSecond(86_400), new DueAlarm(Instant.ofEpochSecond(40_000), ChildKey.of("k")), 500));
+        operations.put("load a bucket", () -> registry.load(7));
+        for (int count : List.of(1, 20)) {
+            List<ChildKey> keys = IntStream.range(0, count).mapToObj((i) -> ChildKey.of("k1" + i + "-new")).toList();
+            operations.put("insert, read, save and delete " + count + " entities", () -> {
+                Entry saved = new Entry(1, 2, new byte[20], null);
+                entities.write(keys.stream().map((key) -> Write.between(key, null, ENTRY)).toList());
+                assertThat(entities.read(keys)).hasSize(count);
+                entities.write(keys.stream().map((key) -> Write.between(key, ENTRY, saved)).toList());
+                assertThat(entities.write(keys.stream().map((key) -> Write.between(key, saved, null)).toList())).hasSize(count);
+            });
+            operations.put("save, load and delete " + count + " states", () -> {
+                states.save(keys.stream().collect(Collectors.toMap((key) -> key, (_) -> new StoredState(1, ++this.epoch, 1, new byte[20]))));
+                assertThat(states.load(keys.getFirst())).isNotNull();
+                states.forget(keys);
+            });
+            operations.put("save and delete " + count + " records", () -> {
+                List<ChildRecord> rows = keys.stream().map((key) -> JdbcRegistryContract.row(key.value(), ++this.epoch, 1, 1, 0)).toList();
+                registry.save(7, rows, List.of());
+                registry.save(7, List.of(), rows);
+            });
+        }
+        return operations;
+    }
+
+}
