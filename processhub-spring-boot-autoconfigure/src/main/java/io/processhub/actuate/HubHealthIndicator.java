@@ -102,8 +102,8 @@ public final class HubHealthIndicator implements HealthIndicator {
                             + " earlier if a member is lost.");
         }
         Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> details.put("writes", problem));
-Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
-if (!vitals.stalled().isEmpty()) {
+        Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
+        if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());
         }
         List<BlockedCode> blocked = hub.monitor().blocked((_) -> true, MAX_STACKS);

@@ -21,6 +21,7 @@ import io.processhub.autoconfigure.CachingProvidersAutoConfiguration;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -102,6 +103,7 @@ class CachingProvidersTest {
                     new Class<?>[] { CacheManager.class }, (proxy, method, arguments) -> switch (method.getName()) {
                         case "getCacheNames" -> List.of();
                         case "getURI" -> ADDRESS;
+                        case "hashCode" -> System.identityHashCode(proxy);
                         default -> null;
                     });
         }

@@ -37,7 +37,8 @@ import org.springframework.web.bind.annotation.RestController;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests a web application with JPA and default settings, in which far more requests hold a connection than its pool has.
+ * Tests a web application with JPA and default settings, in which far more requests hold
+ * a connection than its pool has.
  */
 @Tag("extended")
 class JpaApplicationTest {
@@ -49,21 +50,27 @@ class JpaApplicationTest {
 
     @BeforeAll
     static void start() {
-        context = new SpringApplicationBuilder(Shop.class).run("--spring.autoconfigure.exclude=", "--eureka.client.enabled=false", "--server.port=0", "--server.address=127.0.0.1",
-                "--processhub.durability.store=jdbc", "--processhub.cluster.join.mode=single", "--processhub.cluster.port=" + FreePorts.first(1));
+        context = new SpringApplicationBuilder(Shop.class).run("--spring.autoconfigure.exclude=",
+                "--eureka.client.enabled=false", "--server.port=0", "--server.address=127.0.0.1",
+                "--processhub.durability.store=jdbc", "--processhub.cluster.join.mode=single",
+                "--processhub.cluster.port=" + FreePorts.first(1));
         assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(10);
     }
 
     @ParameterizedTest
     @ValueSource(strings = { "transactional", "open-in-view", "save-and-wait" })
     void noConcurrentRequestFails(String path) {
-        String base = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/" + path + "/" + path;
+        String base = "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/" + path + "/"
+                + path;
         try (HttpClient client = HttpClient.newHttpClient()) {
             for (String balance : List.of("1", "2")) {
                 List<CompletableFuture<HttpResponse<String>>> responses = IntStream.range(0, REQUESTS)
-                    .mapToObj((i) -> client.sendAsync(HttpRequest.newBuilder(URI.create(base + i)).build(), HttpResponse.BodyHandlers.ofString())).toList();
+                    .mapToObj((i) -> client.sendAsync(HttpRequest.newBuilder(URI.create(base + i)).build(),
+                            HttpResponse.BodyHandlers.ofString()))
+                    .toList();
 
-                assertThat(responses.stream().map((response) -> response.join().body()).filter(balance::equals).count()).isEqualTo(REQUESTS);
+                assertThat(responses.stream().map((response) -> response.join().body()).filter(balance::equals).count())
+                    .isEqualTo(REQUESTS);
             }
         }
     }

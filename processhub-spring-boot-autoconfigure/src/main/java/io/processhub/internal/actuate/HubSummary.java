@@ -76,9 +76,12 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
-        Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> warnings.add(new Warning("Writes to the durable store are failing or slow", problem)));
-Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> warnings.add(new Warning("Alarms are failing or late", problem)));
-if (vitals.arbiterFailure() != null) {
+        Optional.ofNullable(vitals.writes().problem())
+            .ifPresent(
+                    (problem) -> warnings.add(new Warning("Writes to the durable store are failing or slow", problem)));
+        Optional.ofNullable(vitals.alarms().problem())
+            .ifPresent((problem) -> warnings.add(new Warning("Alarms are failing or late", problem)));
+        if (vitals.arbiterFailure() != null) {
             warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
         }
         hub.sourceProblems()

@@ -19,7 +19,8 @@ import io.processhub.runtime.RegistryStore;
 record DurableStores(RegistryStore registry, DurableStates states, Duration checkpointDelay,
         List<String> applicationBeans, WriteMonitor monitor) {
 
-    static DurableStores monitored(RegistryStore registry, DurableStates states, Duration checkpointDelay, List<String> applicationBeans) {
+    static DurableStores monitored(RegistryStore registry, DurableStates states, Duration checkpointDelay,
+            List<String> applicationBeans) {
         MonitoredStores stores = new MonitoredStores(registry, states, new WriteMonitor(System::nanoTime));
         return new DurableStores(stores, stores, checkpointDelay, applicationBeans, stores.monitor());
     }

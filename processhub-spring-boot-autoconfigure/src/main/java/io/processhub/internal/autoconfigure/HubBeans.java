@@ -314,7 +314,8 @@ public final class HubBeans {
             EntityStore entities = durable.isEmpty() ? null : entityStore(durable);
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities, types::isDurable, get(DurableStores.class).monitor());
+            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities,
+                    types::isDurable, get(DurableStores.class).monitor());
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 this.application.clock().getIfUnique(Clock::systemUTC));

@@ -11,15 +11,19 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many alarms run at once on a member, so that they leave connections and processors to calls. An alarm waits here rather than in
- * its child's mailbox, where it would delay calls. Child types take turns. Thread-safe; never blocks.
+ * Limits how many alarms run at once on a member, so that they leave connections and
+ * processors to calls. An alarm waits here rather than in its child's mailbox, where it
+ * would delay calls. Child types take turns. Thread-safe; never blocks.
  */
 final class AlarmDispatcher {
 
     /** How long a slot is reserved for an alarm that waits behind calls in a mailbox. */
     private static final long MAX_RESERVED = Duration.ofMillis(100).toNanos();
 
-    /** How long a running alarm occupies its slot. Alarms that hang must not stop all others. */
+    /**
+     * How long a running alarm occupies its slot. Alarms that hang must not stop all
+     * others.
+     */
     private static final long MAX_RUNNING = Duration.ofSeconds(10).toNanos();
 
     private final int limit;
@@ -63,7 +67,8 @@ final class AlarmDispatcher {
     }
 
     /**
-     * Return whether a submitted alarm may run now. Alarms whose reservation has expired share one extra slot, because a busy child would otherwise never get its turn.
+     * Return whether a submitted alarm may run now. Alarms whose reservation has expired
+     * share one extra slot, because a busy child would otherwise never get its turn.
      */
     synchronized boolean begin(AlarmTimer alarm) {
         boolean allowed = this.slots.containsKey(alarm) || this.slots.size() <= this.limit;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Summarizes the failed alarms of a member in the log, because an outage of another service fails thousands at once. Thread-safe.
+ * Summarizes the failed alarms of a member in the log, because an outage of another
+ * service fails thousands at once. Thread-safe.
  */
 final class AlarmFailures {
 
@@ -30,7 +31,8 @@ final class AlarmFailures {
         this.last = key + ": " + FailureText.withRoot(failure);
         String suppressed = this.limiter.next(List.of(type, failure.getClass()), System.nanoTime());
         if (suppressed != null) {
-            log.warn("The alarm of child {} failed; it is retried after a delay that grows from 1 s to 1 min{}.", key, suppressed, failure);
+            log.warn("The alarm of child {} failed; it is retried after a delay that grows from 1 s to 1 min{}.", key,
+                    suppressed, failure);
         }
     }
 

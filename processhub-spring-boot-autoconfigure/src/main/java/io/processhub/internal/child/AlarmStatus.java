@@ -20,8 +20,8 @@ public record AlarmStatus(Duration overdue, int failing, @Nullable String cause)
     private static final Duration TOLERATED_DELAY = Duration.ofSeconds(10);
 
     public AlarmStatus plus(AlarmStatus other) {
-        return new AlarmStatus((this.overdue.compareTo(other.overdue) > 0) ? this.overdue : other.overdue, this.failing + other.failing,
-                (this.cause != null) ? this.cause : other.cause);
+        return new AlarmStatus((this.overdue.compareTo(other.overdue) > 0) ? this.overdue : other.overdue,
+                this.failing + other.failing, (this.cause != null) ? this.cause : other.cause);
     }
 
     /** Describe what needs an operator's attention, or return null if nothing does. */
@@ -31,9 +31,11 @@ public record AlarmStatus(Duration overdue, int failing, @Nullable String cause)
             sentences.add("Failed alarms that will be retried: " + this.failing + ".");
         }
         if (this.overdue.compareTo(TOLERATED_DELAY) > 0) {
-            sentences.add("Alarms are up to " + this.overdue.toSeconds() + " s late; check the store and processhub.max-concurrent-alarms.");
+            sentences.add("Alarms are up to " + this.overdue.toSeconds()
+                    + " s late; check the store and processhub.max-concurrent-alarms.");
         }
-        return sentences.isEmpty() ? null : String.join(" ", sentences) + ((this.cause != null) ? " Last failure: " + this.cause : "");
+        return sentences.isEmpty() ? null
+                : String.join(" ", sentences) + ((this.cause != null) ? " Last failure: " + this.cause : "");
     }
 
 }

@@ -24,23 +24,23 @@ final class AlarmTimer {
 
     private final AlarmDispatcher dispatcher;
 
-private final AlarmFailures failures;
+    private final AlarmFailures failures;
 
-private final AtomicInteger consecutiveFailures = new AtomicInteger();
+    private final AtomicInteger consecutiveFailures = new AtomicInteger();
 
-private volatile boolean queued;
+    private volatile boolean queued;
 
-private volatile boolean running;
+    private volatile boolean running;
 
-private volatile boolean attempted;
+    private volatile boolean attempted;
 
     private volatile Duration delay = Duration.ZERO;
 
     private volatile Instant notBefore = Instant.MIN;
 
     AlarmTimer(Incarnation incarnation, InstantSource clock, AlarmDispatcher dispatcher, AlarmFailures failures) {
-this.dispatcher = dispatcher;
-this.failures = failures;
+        this.dispatcher = dispatcher;
+        this.failures = failures;
         this.incarnation = incarnation;
         this.clock = clock;
     }
@@ -50,7 +50,8 @@ this.failures = failures;
     }
 
     /**
-     * Queue the alarm if it is due, and return its condition. Called by one thread at a time; never blocks.
+     * Queue the alarm if it is due, and return its condition. Called by one thread at a
+     * time; never blocks.
      */
     AlarmStatus tick(Instant now) {
         ChildState state = this.incarnation.claim().state();
@@ -94,7 +95,8 @@ this.failures = failures;
             this.attempted = true;
             this.running = false;
             this.dispatcher.release(this);
-            // The next alarm must not inherit the trace or the security context of this one.
+            // The next alarm must not inherit the trace or the security context of this
+            // one.
             Threads.virtual("processhub-alarms").start(this.dispatcher::dispatch);
         }
     }
@@ -149,7 +151,8 @@ this.failures = failures;
     }
 
     private void retryLater(Throwable failure) {
-        this.delay = EntitySettings.alarmRetryDelay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
+        this.delay = EntitySettings
+            .alarmRetryDelay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
         this.notBefore = this.clock.instant().plus(this.delay);
         this.failures.report(this.incarnation.key(), type(), failure);
     }

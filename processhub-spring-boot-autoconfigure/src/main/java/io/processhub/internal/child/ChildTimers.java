@@ -36,7 +36,8 @@ public final class ChildTimers implements Runnable {
     }
 
     void addAlarm(Incarnation incarnation) {
-        this.alarms.put(incarnation, new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures));
+        this.alarms.put(incarnation,
+                new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures));
     }
 
     void addEntity(Incarnation incarnation, Passivation passivation) {
@@ -72,7 +73,10 @@ public final class ChildTimers implements Runnable {
             return;
         }
         Instant now = this.settings.clock().instant();
-        this.status = this.alarms.values().stream().map((alarm) -> alarm.tick(now)).reduce(AlarmStatus.NONE, AlarmStatus::plus);
+        this.status = this.alarms.values()
+            .stream()
+            .map((alarm) -> alarm.tick(now))
+            .reduce(AlarmStatus.NONE, AlarmStatus::plus);
         this.dispatcher.expireSlots();
         this.dispatcher.dispatch();
         int staying = 0;
@@ -96,11 +100,13 @@ public final class ChildTimers implements Runnable {
         // during the sort.
         long nanos = System.nanoTime();
         List<Candidate> candidates = new ArrayList<>();
-        this.entities.forEach((incarnation, entity) -> candidates.add(new Candidate(nanos - entity.lastUsedNanos(), entity, alarmOf(incarnation))));
+        this.entities.forEach((incarnation, entity) -> candidates
+            .add(new Candidate(nanos - entity.lastUsedNanos(), entity, alarmOf(incarnation))));
         candidates.sort(Comparator.comparingLong(Candidate::idleNanos).reversed());
         int left = count;
         for (Candidate candidate : candidates) {
-            if (!candidate.entity().isRequested() && candidate.entity().request(now, candidate.alarm()) && --left == 0) {
+            if (!candidate.entity().isRequested() && candidate.entity().request(now, candidate.alarm())
+                    && --left == 0) {
                 return;
             }
         }

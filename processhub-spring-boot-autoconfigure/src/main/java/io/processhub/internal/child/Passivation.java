@@ -56,7 +56,8 @@ final class Passivation {
 
     /** An entity that was activated only for an alarm is idle as soon as that fails. */
     boolean isIdle(Instant now, @Nullable AlarmTimer alarm) {
-        return alarm != null && alarm.awaitsRetry() && this.gate.uses() == 0 || now.toEpochMilli() - this.gate.lastUsedMillis() >= this.idleTimeout.toMillis();
+        return alarm != null && alarm.awaitsRetry() && this.gate.uses() == 0
+                || now.toEpochMilli() - this.gate.lastUsedMillis() >= this.idleTimeout.toMillis();
     }
 
     long lastUsedNanos() {
@@ -64,15 +65,18 @@ final class Passivation {
     }
 
     /**
-     * Start the passivation, unless the entity is busy, expects its first call, has a due alarm that has not failed, or recently failed to passivate. Called by one thread at a time; never
-     * blocks.
+     * Start the passivation, unless the entity is busy, expects its first call, has a due
+     * alarm that has not failed, or recently failed to passivate. Called by one thread at
+     * a time; never blocks.
      * @return whether the passivation was started
      */
     boolean request(Instant now, @Nullable AlarmTimer alarm) {
         long nanos = System.nanoTime();
         long uses = this.gate.uses();
-        boolean expectsCall = uses == 0 && nanos - this.activatedAt < FIRST_CALL && (alarm == null || !alarm.wasAttempted());
-        boolean expectsAlarm = this.incarnation.claim().state().isAlarmDue(now) && (alarm == null || !alarm.awaitsRetry());
+        boolean expectsCall = uses == 0 && nanos - this.activatedAt < FIRST_CALL
+                && (alarm == null || !alarm.wasAttempted());
+        boolean expectsAlarm = this.incarnation.claim().state().isAlarmDue(now)
+                && (alarm == null || !alarm.awaitsRetry());
         if (nanos - this.notBefore < 0 || expectsCall || expectsAlarm || this.incarnation.mailbox().isBusy()) {
             return false;
         }

@@ -376,7 +376,8 @@ public final class StandaloneChildRunner {
         AlarmTimer timer = this.host.timers().alarmOf(latest.incarnation);
         Passivation passivation = this.host.timers().passivationOf(latest.incarnation);
         Instant alarm = (timer != null) ? timer.next() : null;
-        // Keep an entity active while its alarm is retried, because no poller tracks the backoff here.
+        // Keep an entity active while its alarm is retried, because no poller tracks the
+        // backoff here.
         if (passivation == null || alarm != null && (!alarm.isAfter(passivation.idleAt()) || isAlarmDue())) {
             return alarm;
         }

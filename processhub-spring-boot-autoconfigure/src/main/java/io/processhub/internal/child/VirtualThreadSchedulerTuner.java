@@ -69,7 +69,7 @@ public final class VirtualThreadSchedulerTuner {
 
     private final LogRateLimiter failures = new LogRateLimiter();
 
-private volatile boolean starved;
+    private volatile boolean starved;
 
     private @Nullable Thread thread;
 
@@ -160,9 +160,9 @@ private volatile boolean starved;
             }
             catch (RuntimeException | LinkageError ex) {
                 String suppressed = this.failures.next(ex.getClass(), System.nanoTime());
-if (suppressed != null) {
-log.warn("Failed to monitor virtual threads; will retry{}.", suppressed, ex);
-}
+                if (suppressed != null) {
+                    log.warn("Failed to monitor virtual threads; will retry{}.", suppressed, ex);
+                }
             }
         }
     }

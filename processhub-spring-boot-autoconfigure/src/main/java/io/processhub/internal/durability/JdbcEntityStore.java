@@ -256,15 +256,48 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     @Override
     public List<DueAlarm> findOldestDue(Instant now, @Nullable DueAlarm after, int limit) {
-        Sql sql = new Sql("select alarm_at, child_key from " + this.table + " where hub_id = ? and alarm_at <= ?",
-                this.hubId, now.toEpochMilli());
-        if (after != null) {
-            long time = after.time().toEpochMilli();
-            sql.add(" and alarm_at >= ? and (alarm_at > ? or child_key > ?)", time, time, after.key().value());
-        }
-        sql.add(" order by alarm_at, child_key limit " + limit);
-        return this.executor.execute((session) -> session.query(sql,
-                (row) -> new DueAlarm(Instant.ofEpochMilli(row.getLong(1)), ChildKey.of(row.getString(2)))));
+        long from = (after != null) ? after.time().toEpochMilli() : Long.MIN_VALUE;
+        return this.executor.execute((session) -> {
+            String select = selectByAlarmIndex(session) + " where hub_id = ? and alarm_at between ? and ?";
+            long until = now.toEpochMilli();
+            if (session.dialect() != Dialect.POSTGRESQL) {
+                // The index does not order the keys. Find the time at which the page
+                // ends, so that only the page is sorted.
+                until = session
+                    .query(new Sql(select + " order by hub_id, alarm_at limit 1 offset " + (limit - 1), this.hubId,
+                            from + 1, until), (row) -> row.getLong(1))
+                    .stream()
+                    .findFirst()
+                    .orElse(until);
+            }
+            Sql page = new Sql(select, this.hubId, from, until);
+            if (after != null) {
+                page.add(" and (alarm_at > ? or child_key > ?)", from, after.key().value());
+            }
+            return session.query(page.add(" order by alarm_at, child_key limit " + limit),
+                    (row) -> new DueAlarm(Instant.ofEpochMilli(row.getLong(1)), ChildKey.of(row.getString(2))));
+        });
+    }
+
+    /**
+     * Begin a query that follows the order of the alarm index. With outdated statistics,
+     * the database would read and sort a whole backlog for each page.
+     */
+    private String selectByAlarmIndex(SqlSession session) throws SQLException {
+        String select = "select alarm_at, child_key from " + this.table;
+        return switch (session.dialect()) {
+            case H2 -> select;
+            case POSTGRESQL -> "set local enable_sort = off; " + select;
+            // The index may be missing, or an operator may have named it differently.
+            case MYSQL,
+                    MARIADB ->
+                select + session
+                    .query(new Sql("show index from " + this.table + " where Column_name = 'alarm_at'"),
+                            (row) -> " force index (`" + row.getString("Key_name") + "`)")
+                    .stream()
+                    .findFirst()
+                    .orElse("");
+        };
     }
 
     /** The hub calls {@link #findOldestDue} instead, whose order matches the index. */

@@ -14,7 +14,8 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the writes of a hub's stores to a {@link WriteMonitor}. */
-public record MonitoredStores(RegistryStore registry, DurableStates states, WriteMonitor monitor) implements RegistryStore, DurableStates {
+public record MonitoredStores(RegistryStore registry, DurableStates states,
+        WriteMonitor monitor) implements RegistryStore, DurableStates {
 
     @Override
     public List<ChildRecord> load(int bucket) {

@@ -18,14 +18,17 @@ import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.internal.state.EntitySettings;
 
 /**
- * Decides which passivated entities to activate for their alarms. An entity that was activated, is passivated again and still has the same
- * alarm has failed, whether in its activation or in {@code onAlarm}, and is retried with a backoff. Retries have their own limit, so
- * that they cannot crowd out other alarms. This class performs no I/O and reads no clock. It is not thread-safe.
+ * Decides which passivated entities to activate for their alarms. An entity that was
+ * activated, is passivated again and still has the same alarm has failed, whether in its
+ * activation or in {@code onAlarm}, and is retried with a backoff. Retries have their own
+ * limit, so that they cannot crowd out other alarms. This class performs no I/O and reads
+ * no clock. It is not thread-safe.
  */
 final class AlarmBacklog {
 
     /**
-     * How long an activated entity counts against the limit. One that is stuck, or that calls keep active while its alarm fails, must not count forever.
+     * How long an activated entity counts against the limit. One that is stuck, or that
+     * calls keep active while its alarm fails, must not count forever.
      */
     private static final Duration MAX_IN_FLIGHT = Duration.ofMinutes(2);
 
@@ -45,7 +48,8 @@ final class AlarmBacklog {
 
     /**
      * Create an empty backlog.
-     * @param limit how many activated entities may be waiting for the first attempt of their alarm
+     * @param limit how many activated entities may be waiting for the first attempt of
+     * their alarm
      */
     AlarmBacklog(int limit) {
         this.limit = limit;
@@ -57,7 +61,8 @@ final class AlarmBacklog {
      * @param polled whether this member is responsible for an entity
      * @param elapsed a time that never decreases, by which retries are scheduled
      */
-    List<ChildKey> select(Iterator<DueAlarm> due, Predicate<ChildKey> polled, Predicate<ChildKey> active, Instant now, Duration elapsed) {
+    List<ChildKey> select(Iterator<DueAlarm> due, Predicate<ChildKey> polled, Predicate<ChildKey> active, Instant now,
+            Duration elapsed) {
         Map<DueAlarm, Attempts> stillDue = new HashMap<>();
         List<DueAlarm> fresh = new ArrayList<>();
         List<Map.Entry<DueAlarm, Attempts>> retries = new ArrayList<>();
@@ -88,14 +93,22 @@ final class AlarmBacklog {
             }
         }
         // Retry at the full rate only while retries succeed.
-        boolean recovering = this.attempts.entrySet().stream().anyMatch((entry) -> entry.getValue().count() > 1 && !stillDue.containsKey(entry.getKey()));
+        boolean recovering = this.attempts.entrySet()
+            .stream()
+            .anyMatch((entry) -> entry.getValue().count() > 1 && !stillDue.containsKey(entry.getKey()));
         int retryLimit = recovering ? this.limit : Math.ceilDiv(this.limit, 4);
-        List<DueAlarm> selected = Stream.concat(fresh.stream().limit(Math.max(0, this.limit - freshInFlight)),
-                retries.stream().sorted(Map.Entry.comparingByValue(Comparator.comparing(Attempts::retryAt)))
-                    .limit(Math.max(0, retryLimit - retriesInFlight)).map(Map.Entry::getKey)).toList();
-        selected.forEach((alarm) -> stillDue.compute(alarm, (_, earlier) -> new Attempts((earlier != null) ? earlier.count() + 1 : 1, elapsed)));
+        List<DueAlarm> selected = Stream
+            .concat(fresh.stream().limit(Math.max(0, this.limit - freshInFlight)),
+                    retries.stream()
+                        .sorted(Map.Entry.comparingByValue(Comparator.comparing(Attempts::retryAt)))
+                        .limit(Math.max(0, retryLimit - retriesInFlight))
+                        .map(Map.Entry::getKey))
+            .toList();
+        selected.forEach((alarm) -> stillDue.compute(alarm,
+                (_, earlier) -> new Attempts((earlier != null) ? earlier.count() + 1 : 1, elapsed)));
         this.attempts = stillDue;
-        this.status = new AlarmStatus(fresh.isEmpty() ? Duration.ZERO : Duration.between(Collections.min(fresh).time(), now), failing, null);
+        this.status = new AlarmStatus(
+                fresh.isEmpty() ? Duration.ZERO : Duration.between(Collections.min(fresh).time(), now), failing, null);
         return selected.stream().map(DueAlarm::key).toList();
     }
 

@@ -38,7 +38,8 @@ import org.slf4j.Logger;
 /**
  * Activates an entity when it is called or its alarm is due, using an ordinary start
  * request. For each entity type, the oldest member that has the type polls the store for
- * due alarms. Once activated, an entity fires its alarm itself. {@link AlarmBacklog} limits the activations and schedules their retries.
+ * due alarms. Once activated, an entity fires its alarm itself. {@link AlarmBacklog}
+ * limits the activations and schedules their retries.
  */
 final class Entities {
 
@@ -70,9 +71,9 @@ final class Entities {
 
     private final int backlogLimit;
 
-private final List<Poller> pollers = new CopyOnWriteArrayList<>();
+    private final List<Poller> pollers = new CopyOnWriteArrayList<>();
 
-private volatile boolean closed;
+    private volatile boolean closed;
 
     Entities(MemberId self, Supplier<List<Member>> members, RegistryView view, Requests requests, ChildTypes types,
             StateSettings states) {
@@ -83,7 +84,7 @@ private volatile boolean closed;
         this.types = types;
         this.store = states.store();
         this.clock = states.entities().clock();
-this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
+        this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
     }
 
     /**
@@ -155,7 +156,10 @@ this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, M
 
         private long lastSuccess = System.nanoTime();
 
-        /** Follows the application's clock, but also advances while that stands still or is set back. */
+        /**
+         * Follows the application's clock, but also advances while that stands still or
+         * is set back.
+         */
         private Duration elapsed = Duration.ZERO;
 
         private volatile AlarmStatus status = AlarmStatus.NONE;
@@ -171,7 +175,8 @@ this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, M
             long begin = System.nanoTime();
             while (!Entities.this.closed || this.index != null) {
                 try {
-                    TimeUnit.NANOSECONDS.sleep(Math.max(POLL_INTERVAL.toNanos() - (System.nanoTime() - begin), POLL_INTERVAL.toNanos() / 2));
+                    TimeUnit.NANOSECONDS.sleep(Math.max(POLL_INTERVAL.toNanos() - (System.nanoTime() - begin),
+                            POLL_INTERVAL.toNanos() / 2));
                     begin = System.nanoTime();
                     poll();
                     this.lastSuccess = System.nanoTime();
@@ -186,7 +191,8 @@ this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, M
         }
 
         private void poll() throws InterruptedException, ExecutionException, TimeoutException {
-            List<String> polled = (Entities.this.closed || !this.enabled.getAsBoolean()) ? List.of() : this.alarmed.stream().filter(Entities.this::isPoller).toList();
+            List<String> polled = (Entities.this.closed || !this.enabled.getAsBoolean()) ? List.of()
+                    : this.alarmed.stream().filter(Entities.this::isPoller).toList();
             if (polled.isEmpty()) {
                 try (AlarmIndex _ = this.index) {
                     this.index = null;
@@ -201,22 +207,27 @@ this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, M
             Duration step = Duration.between(Objects.requireNonNullElse(this.lastPoll, now), now);
             this.elapsed = this.elapsed.plus((step.compareTo(POLL_INTERVAL) > 0) ? step : POLL_INTERVAL);
             this.lastPoll = now;
-            List<ChildKey> selected = this.backlog.select(this.index.due(now), (key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key)),
+            List<ChildKey> selected = this.backlog.select(this.index.due(now),
+                    (key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key)),
                     (key) -> Entities.this.view.find(key).isPresent(), now, this.elapsed);
             this.status = this.backlog.status();
             if (!selected.isEmpty()) {
-                // Wait, because the next poll would take a pending activation for a failed one.
-                Entities.this.requests.activate(selected.stream().map(EntityKeys::spec).toList()).get(ACTIVATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                // Wait, because the next poll would take a pending activation for a
+                // failed one.
+                Entities.this.requests.activate(selected.stream().map(EntityKeys::spec).toList())
+                    .get(ACTIVATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             }
         }
 
         private void failed(Throwable failure) {
             String cause = FailureText.withRoot(failure);
             // An alarm may have been due ever since the last successful poll.
-            this.status = new AlarmStatus(Duration.ofNanos(System.nanoTime() - this.lastSuccess), 0, cause).plus(this.backlog.status());
+            this.status = new AlarmStatus(Duration.ofNanos(System.nanoTime() - this.lastSuccess), 0, cause)
+                .plus(this.backlog.status());
             String suppressed = Entities.this.failures.next(this.source, System.nanoTime());
             if (suppressed != null && !Entities.this.closed && this.enabled.getAsBoolean()) {
-                log.warn("Failed to poll the alarms of passivated entities; will retry every second{}: {}", suppressed, cause);
+                log.warn("Failed to poll the alarms of passivated entities; will retry every second{}: {}", suppressed,
+                        cause);
             }
         }
 

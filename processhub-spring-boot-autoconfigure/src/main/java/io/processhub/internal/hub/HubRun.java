@@ -150,11 +150,11 @@ final class HubRun {
 
     private final ScheduleReconciler schedules;
 
-private final HubTimer timer;
+    private final HubTimer timer;
 
-private final ChildTimers childTimers;
+    private final ChildTimers childTimers;
 
-private final StateStore store;
+    private final StateStore store;
 
     private @Nullable LoadMeter loadMeter;
 
@@ -177,9 +177,9 @@ private final StateStore store;
         this.map = map;
         this.arbiter = arbiter;
         this.listener = listener;
-this.timer = new HubTimer(this.hubId);
-this.childTimers = new ChildTimers(states.entities());
-this.store = states.store();
+        this.timer = new HubTimer(this.hubId);
+        this.childTimers = new ChildTimers(states.entities());
+        this.store = states.store();
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // Use new request numbers, so that a response to a request from before the hub's
         // restart cannot match a new request.
@@ -209,11 +209,9 @@ this.store = states.store();
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states);
         ShutdownFlag leaving = new ShutdownFlag();
-        this.threads = new ChildThreads(
-                new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
-                        this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                        new ExecutionMonitor(execution), this.childTimers, this::isUpgraded),
-                this::isClaimed);
+        this.threads = new ChildThreads(new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls,
+                guardedObserver, this.calls::merge, this::onChildInput, listener, strategies, leaving,
+                new ExecutionMonitor(execution), this.childTimers, this::isUpgraded), this::isClaimed);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -318,7 +316,7 @@ this.store = states.store();
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
-this.timer.add("fire alarms and passivate entities", this.childTimers);
+        this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this::isReady);
         Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
@@ -534,7 +532,8 @@ this.timer.add("fire alarms and passivate entities", this.childTimers);
         Map<String, Integer> stalled = new LinkedHashMap<>();
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
         return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
-                this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(), this.entities.alarms().plus(this.childTimers.alarms()));
+                this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(),
+                this.entities.alarms().plus(this.childTimers.alarms()));
     }
 
     /** Routes the messages and membership changes of the cluster. Never blocks. */

@@ -10,7 +10,8 @@ import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 
 /**
- * Runs the periodic tasks of one hub ten times a second. It has its own platform thread, so neither other hubs nor busy children delay it.
+ * Runs the periodic tasks of one hub ten times a second. It has its own platform thread,
+ * so neither other hubs nor busy children delay it.
  */
 final class HubTimer {
 
@@ -27,7 +28,8 @@ final class HubTimer {
     HubTimer(String hubId) {
         this.hubId = hubId;
         // A hub may be stopped while it starts, so discard tasks that are added too late.
-        this.executor = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
+        this.executor = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-timer"),
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /**

@@ -208,15 +208,28 @@ public final class HubMeters implements MeterBinder {
         checkpoints(registry, tags, "failed", CheckpointCounts::failed);
         writes(registry, tags, "succeeded", WriteMonitor.Status::succeeded);
         writes(registry, tags, "failed", WriteMonitor.Status::failed);
-        time("processhub.store.pending", (hub) -> hub.vitals().writes().pending(), "Age of the oldest unfinished write to the durable store").tags(tags).register(registry);
-        time("processhub.alarms.overdue", (hub) -> hub.isAlive() ? hub.vitals().alarms().overdue() : null, "Time for which the oldest due alarm has waited for its first attempt").tags(tags).register(registry);
-        gauge("processhub.alarms.failing", (hub) -> hub.vitals().alarms().failing(), "Due alarms whose last attempt failed").tags(tags).register(registry);
+        time("processhub.store.pending", (hub) -> hub.vitals().writes().pending(),
+                "Age of the oldest unfinished write to the durable store")
+            .tags(tags)
+            .register(registry);
+        time("processhub.alarms.overdue", (hub) -> hub.isAlive() ? hub.vitals().alarms().overdue() : null,
+                "Time for which the oldest due alarm has waited for its first attempt")
+            .tags(tags)
+            .register(registry);
+        gauge("processhub.alarms.failing", (hub) -> hub.vitals().alarms().failing(),
+                "Due alarms whose last attempt failed")
+            .tags(tags)
+            .register(registry);
     }
 
-    private void writes(MeterRegistry registry, Tags tags, String outcome, Function<WriteMonitor.Status, WriteMonitor.Totals> totals) {
-        FunctionTimer.builder("processhub.store.writes", this.hub, (hub) -> totals.apply(hub.vitals().writes()).count(),
-                (hub) -> totals.apply(hub.vitals().writes()).nanos(), TimeUnit.NANOSECONDS)
-            .description("Batches that this member has written to the durable store").tags(tags.and("outcome", outcome)).register(registry);
+    private void writes(MeterRegistry registry, Tags tags, String outcome,
+            Function<WriteMonitor.Status, WriteMonitor.Totals> totals) {
+        FunctionTimer
+            .builder("processhub.store.writes", this.hub, (hub) -> totals.apply(hub.vitals().writes()).count(),
+                    (hub) -> totals.apply(hub.vitals().writes()).nanos(), TimeUnit.NANOSECONDS)
+            .description("Batches that this member has written to the durable store")
+            .tags(tags.and("outcome", outcome))
+            .register(registry);
     }
 
     private void checkpoints(MeterRegistry registry, Tags tags, String outcome,

@@ -7,7 +7,8 @@ import java.util.Iterator;
 public interface AlarmIndex extends AutoCloseable {
 
     /**
-     * Return the due alarms, oldest first if the store supports that. The iterator may block to read more.
+     * Return the due alarms, oldest first if the store supports that. The iterator may
+     * block to read more.
      */
     Iterator<DueAlarm> due(Instant now);
 

@@ -102,10 +102,12 @@ public final class WriteMonitor {
 
     public synchronized Status status() {
         long now = this.nanoTime.getAsLong();
-        Duration pending = Duration.ofNanos(this.inFlight.values().stream().mapToLong((begin) -> now - begin).max().orElse(0));
+        Duration pending = Duration
+            .ofNanos(this.inFlight.values().stream().mapToLong((begin) -> now - begin).max().orElse(0));
         String problem = describe(this.lastFailed, now);
         if (problem == null) {
-            problem = (pending.toNanos() > SLOW) ? "A write has not completed for " + pending.toSeconds() + " s." : describe(this.lastSlow, now);
+            problem = (pending.toNanos() > SLOW) ? "A write has not completed for " + pending.toSeconds() + " s."
+                    : describe(this.lastSlow, now);
         }
         return new Status(this.succeeded, this.failed, pending, problem);
     }

@@ -58,7 +58,8 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
     }
 
     /** A schedule that runs in one of this application's hubs. */
-    record Entry(Schedule schedule, HubParts hub, ScheduleStats stats, AtomicReference<@Nullable UnconfirmedRun> unconfirmed) {
+    record Entry(Schedule schedule, HubParts hub, ScheduleStats stats,
+            AtomicReference<@Nullable UnconfirmedRun> unconfirmed) {
     }
 
     @Override
@@ -75,8 +76,10 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
                 HubParts hub = hubOf(schedule);
                 if (hub != null) {
                     register(schedule, hub);
-                    found.put(schedule.childId(), new Entry(schedule, hub,
-                            new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock()), new AtomicReference<>()));
+                    found.put(schedule.childId(),
+                            new Entry(schedule, hub,
+                                    new ScheduleStats(hub.configSummary().hubId(), schedule.name(), hub.hub(), clock()),
+                                    new AtomicReference<>()));
                 }
             }
             this.entries = found;

@@ -42,9 +42,9 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
     private static final int MAX_ERROR_LENGTH = 500;
 
     /** How long a confirmed write counts as evidence that the store accepts writes. */
-private static final Duration RECENT_WRITE = Duration.ofSeconds(5);
+    private static final Duration RECENT_WRITE = Duration.ofSeconds(5);
 
-private final Schedule schedule;
+    private final Schedule schedule;
 
     private final ScheduleStats stats;
 
@@ -55,17 +55,17 @@ private final Schedule schedule;
     private final AtomicReference<@Nullable Instant> triggeredAt = new AtomicReference<>();
 
     /** Shared by the incarnations of this child on this member. */
-private final AtomicReference<@Nullable UnconfirmedRun> unconfirmed;
+    private final AtomicReference<@Nullable UnconfirmedRun> unconfirmed;
 
-private volatile @Nullable ScheduleState state;
+    private volatile @Nullable ScheduleState state;
 
-private Instant savedAt = Instant.MIN;
+    private Instant savedAt = Instant.MIN;
 
     ScheduleChild(ChildContext<Void> child, HubSchedules schedules, BeanFactory beans) {
         HubSchedules.Entry entry = schedules.entry(child.key().value());
         this.schedule = entry.schedule();
         this.stats = entry.stats();
-this.unconfirmed = entry.unconfirmed();
+        this.unconfirmed = entry.unconfirmed();
         this.clock = schedules.clock();
         this.beans = beans;
     }
@@ -83,7 +83,7 @@ this.unconfirmed = entry.unconfirmed();
      */
     private Duration step(ChildContext<Void> child) {
         correctUnconfirmedRun(child);
-Timetable timetable = this.schedule.timetable();
+        Timetable timetable = this.schedule.timetable();
         Instant now = this.clock.instant();
         String member = child.member().value();
         ScheduleState current = ScheduleState.of(this.state, timetable, now);
@@ -91,7 +91,8 @@ Timetable timetable = this.schedule.timetable();
         ScheduleState before = current;
         Run unfinished = current.running();
         if (!current.nextRun().isAfter(now) && this.savedAt.isBefore(now.minus(RECENT_WRITE))) {
-            // Test the store with a harmless write. If the write of the start failed instead, only this member would know that the run never began.
+            // Test the store with a harmless write. If the write of the start failed
+            // instead, only this member would know that the run never began.
             save(child, current);
             now = this.clock.instant();
         }
@@ -144,7 +145,7 @@ Timetable timetable = this.schedule.timetable();
     private void save(ChildContext<Void> child, ScheduleState next) {
         child.saveAndWait(next);
         this.savedAt = this.clock.instant();
-this.state = next;
+        this.state = next;
         this.stats.expect(next.nextRun());
     }
 
@@ -178,8 +179,8 @@ this.state = next;
         Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
         this.stats.record(outcome, System.nanoTime() - begin);
         ScheduleState ended = started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant());
-this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
-save(child, ended);
+        this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
+        save(child, ended);
     }
 
     /** Return the stored state, or null if the first write is still pending. */

@@ -36,13 +36,18 @@ public record ScheduleState(String schedule, Instant nextRun, @Nullable Instant 
             @Nullable Outcome outcome, @Nullable String error) {
     }
 
-    /** Return the stored state, adapted to this member's timetable if that differs. A run that is already due stays due. */
+    /**
+     * Return the stored state, adapted to this member's timetable if that differs. A run
+     * that is already due stays due.
+     */
     static ScheduleState of(@Nullable ScheduleState stored, Timetable timetable, Instant now) {
         if (stored == null) {
             return new ScheduleState(timetable.describe(), timetable.first(now, null), null, null, null);
         }
-        return stored.schedule.equals(timetable.describe()) ? stored : new ScheduleState(timetable.describe(),
-                stored.nextRun.isAfter(now) ? timetable.first(now, stored.lastTime) : stored.nextRun, stored.lastTime, stored.running, stored.lastRun);
+        return stored.schedule.equals(timetable.describe()) ? stored
+                : new ScheduleState(timetable.describe(),
+                        stored.nextRun.isAfter(now) ? timetable.first(now, stored.lastTime) : stored.nextRun,
+                        stored.lastTime, stored.running, stored.lastRun);
     }
 
     /** Start the run that is due, or skip it. The next time must not be in the future. */

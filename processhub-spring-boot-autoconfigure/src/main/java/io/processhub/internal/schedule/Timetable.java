@@ -36,7 +36,7 @@ sealed interface Timetable {
      */
     record Cron(CronExpression expression, ZoneId zone) implements Timetable {
 
-private static final int MAX_PERIODS = 200;
+        private static final int MAX_PERIODS = 200;
 
         @Override
         public String describe() {
@@ -81,12 +81,14 @@ private static final int MAX_PERIODS = 200;
         }
 
         /**
-         * Return the next instant at which the zone's clocks show a matching time. Each period between two transitions is searched with its
-         * fixed offset, because {@link CronExpression} can skip times or go backward when the offset changes.
+         * Return the next instant at which the zone's clocks show a matching time. Each
+         * period between two transitions is searched with its fixed offset, because
+         * {@link CronExpression} can skip times or go backward when the offset changes.
          */
         private Instant nextOnWallClock(Instant after) {
             Instant start = after.plusNanos(1);
-            // The limit ends the search for an expression that only matches skipped times.
+            // The limit ends the search for an expression that only matches skipped
+            // times.
             for (int period = 0; period < MAX_PERIODS; period++) {
                 ZoneOffset offset = this.zone.getRules().getOffset(start);
                 LocalDateTime local = this.expression.next(LocalDateTime.ofInstant(start.minusNanos(1), offset));

@@ -70,7 +70,7 @@ final class SourceLoop {
 
     private static final int MAX_TIMEOUT_FACTOR = 16;
 
-private final String name;
+    private final String name;
 
     private final ChildSource source;
 
@@ -111,10 +111,10 @@ private final String name;
     private volatile @Nullable String problem;
 
     /** The thread of a poll that is taking too long. */
-private volatile @Nullable Thread blocked;
+    private volatile @Nullable Thread blocked;
 
-/** Extends the timeout after abandoned polls, in case the source is merely slow. */
-private int timeoutFactor = 1;
+    /** Extends the timeout after abandoned polls, in case the source is merely slow. */
+    private int timeoutFactor = 1;
 
     private List<String> failures = List.of();
 
@@ -169,7 +169,7 @@ private int timeoutFactor = 1;
     /** Return what currently keeps the result of the source from being applied. */
     Optional<String> problem() {
         Thread reader = this.blocked;
-return Optional.ofNullable((reader != null) ? "The source has not returned for more than "
+        return Optional.ofNullable((reader != null) ? "The source has not returned for more than "
                 + blockedAfter().toSeconds() + " s, at " + Arrays.toString(reader.getStackTrace()) : this.problem);
     }
 
@@ -250,7 +250,8 @@ return Optional.ofNullable((reader != null) ? "The source has not returned for m
     }
 
     /**
-     * Read the source on another thread, which is abandoned after the timeout. Interrupting a virtual thread also closes the socket on which it is blocked.
+     * Read the source on another thread, which is abandoned after the timeout.
+     * Interrupting a virtual thread also closes the socket on which it is blocked.
      */
     private SourceSnapshot readSource() throws Exception {
         FutureTask<SourceSnapshot> poll = new FutureTask<>(() -> SourceSnapshot.of(this.name, this.source, this.types));
@@ -260,13 +261,16 @@ return Optional.ofNullable((reader != null) ? "The source has not returned for m
         try {
             if (blockedAfter().compareTo(timeout) < 0 && !reader.join(blockedAfter())) {
                 this.blocked = reader;
-                log.warn("Source {} has not returned for {} s. Its children stay as they are, and the poll is abandoned after {} s"
-                        + " (processhub.sources.timeout).", this.name, blockedAfter().toSeconds(), timeout.toSeconds(),
+                log.warn(
+                        "Source {} has not returned for {} s. Its children stay as they are, and the poll is abandoned after {} s"
+                                + " (processhub.sources.timeout).",
+                        this.name, blockedAfter().toSeconds(), timeout.toSeconds(),
                         withStackOf(reader, new Throwable("Stack of thread " + reader.getName())));
             }
             if (!reader.join(timeout.minusNanos(System.nanoTime() - begin))) {
                 this.timeoutFactor = Math.min(2 * this.timeoutFactor, MAX_TIMEOUT_FACTOR);
-                throw withStackOf(reader, new TimeoutException("The source did not return within " + timeout.toMillis() + " ms (processhub.sources.timeout)"));
+                throw withStackOf(reader, new TimeoutException(
+                        "The source did not return within " + timeout.toMillis() + " ms (processhub.sources.timeout)"));
             }
             if (System.nanoTime() - begin < this.settings.timeout().toNanos()) {
                 this.timeoutFactor = 1;

@@ -14,16 +14,17 @@ import java.time.Duration;
  */
 public record SourceSettings(Duration interval, double maxStoppedShare, boolean stopUnlisted, Duration timeout) {
 
-    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false, Duration.ofSeconds(30));
+    public static final SourceSettings DEFAULT = new SourceSettings(Duration.ofSeconds(30), 0.5, false,
+            Duration.ofSeconds(30));
 
     public SourceSettings {
         if (!interval.isPositive() || interval.compareTo(Duration.ofDays(365)) > 0) {
             throw new IllegalArgumentException("interval: " + interval + " (expected: more than 0, at most 365 days)");
         }
         if (!timeout.isPositive() || timeout.compareTo(Duration.ofDays(365)) > 0) {
-throw new IllegalArgumentException("timeout: " + timeout + " (expected: more than 0, at most 365 days)");
-}
-if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
+            throw new IllegalArgumentException("timeout: " + timeout + " (expected: more than 0, at most 365 days)");
+        }
+        if (!(maxStoppedShare >= 0 && maxStoppedShare <= 1)) {
             throw new IllegalArgumentException("max-stopped-share: " + maxStoppedShare + " (expected: 0 to 1)");
         }
     }

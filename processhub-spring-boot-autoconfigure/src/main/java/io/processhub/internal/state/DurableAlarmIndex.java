@@ -25,7 +25,8 @@ final class DurableAlarmIndex implements AlarmIndex {
     private final EntityStore store;
 
     /**
-     * When each alarm was first found. This stands in for its time, which a custom store does not report.
+     * When each alarm was first found. This stands in for its time, which a custom store
+     * does not report.
      */
     private Map<ChildKey, Instant> firstFound = new HashMap<>();
 
@@ -40,13 +41,20 @@ final class DurableAlarmIndex implements AlarmIndex {
         }
         Map<ChildKey, Instant> earlier = this.firstFound;
         this.firstFound = new HashMap<>();
-        return pages(CUSTOM_PAGE, (after) -> this.store.findDue(now, (after != null) ? after.key() : null, CUSTOM_PAGE).stream()
-            .map((key) -> new DueAlarm(this.firstFound.computeIfAbsent(key, (_) -> earlier.getOrDefault(key, now)), key)).toList());
+        return pages(CUSTOM_PAGE,
+                (after) -> this.store.findDue(now, (after != null) ? after.key() : null, CUSTOM_PAGE)
+                    .stream()
+                    .map((key) -> new DueAlarm(
+                            this.firstFound.computeIfAbsent(key, (_) -> earlier.getOrDefault(key, now)), key))
+                    .toList());
     }
 
     private static Iterator<DueAlarm> pages(int size, Function<@Nullable DueAlarm, List<DueAlarm>> pageAfter) {
-        return Stream.iterate(pageAfter.apply(null), (page) -> !page.isEmpty(), (page) -> (page.size() < size) ? List.of() : pageAfter.apply(page.getLast()))
-            .flatMap(List::stream).iterator();
+        return Stream
+            .iterate(pageAfter.apply(null), (page) -> !page.isEmpty(),
+                    (page) -> (page.size() < size) ? List.of() : pageAfter.apply(page.getLast()))
+            .flatMap(List::stream)
+            .iterator();
     }
 
 }

@@ -69,7 +69,7 @@ public final class DurableStateStore implements StateStore {
      */
     public DurableStateStore(StateStore memory, StateStore nonDurable, DurableStates states,
             @Nullable EntityStore entities, Predicate<String> durable, WriteMonitor monitor) {
-this.monitor = monitor;
+        this.monitor = monitor;
         this.memory = memory;
         this.nonDurable = nonDurable;
         this.entities = entities;

@@ -21,21 +21,25 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
             throw new IllegalArgumentException("max-active-entities: " + maxActive + " (expected: 1 or more)");
         }
         if (maxConcurrentAlarms < 1) {
-throw new IllegalArgumentException("max-concurrent-alarms: " + maxConcurrentAlarms + " (expected: 1 or more)");
-}
-if (!saveTimeout.isPositive() || saveTimeout.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "max-concurrent-alarms: " + maxConcurrentAlarms + " (expected: 1 or more)");
+        }
+        if (!saveTimeout.isPositive() || saveTimeout.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException(
                     "save-timeout: " + saveTimeout + " (expected: more than 0, at most 1 hour)");
         }
     }
 
-public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
-this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms());
-}
+    public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
+        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms());
+    }
 
-/** Return the delay after consecutive failures of an alarm: one second, doubling up to a minute. */
-public static Duration alarmRetryDelay(int failures) {
-return Duration.ofSeconds(Math.min(60, 1L << Math.min(failures - 1, 6)));
-}
+    /**
+     * Return the delay after consecutive failures of an alarm: one second, doubling up to
+     * a minute.
+     */
+    public static Duration alarmRetryDelay(int failures) {
+        return Duration.ofSeconds(Math.min(60, 1L << Math.min(failures - 1, 6)));
+    }
 
 }

@@ -59,7 +59,8 @@ class AlarmLoadClusterTest {
 
     private void start(String store) {
         this.member = WebMember.startWith(Mail.class, new TestCluster(), "processhub.durability.store=" + store,
-                "test.database=jdbc:h2:mem:" + UUID.randomUUID(), "processhub.max-active-entities=" + COUNT / 4, "processhub.save-timeout=" + LongRun.size(2, 5) + "s");
+                "test.database=jdbc:h2:mem:" + UUID.randomUUID(), "processhub.max-active-entities=" + COUNT / 4,
+                "processhub.save-timeout=" + LongRun.size(2, 5) + "s");
         this.mail = this.member.context().getBean(Mail.class);
     }
 
@@ -68,7 +69,9 @@ class AlarmLoadClusterTest {
     }
 
     private void setAlarmsAndPassivate() {
-        IntStream.range(0, COUNT).parallel().forEach((id) -> reminder(id).remindAt(this.mail.clock.instant().plusSeconds(3600)));
+        IntStream.range(0, COUNT)
+            .parallel()
+            .forEach((id) -> reminder(id).remindAt(this.mail.clock.instant().plusSeconds(3600)));
         this.mail.clock.advance(Duration.ofMinutes(30));
         await().until(() -> gauge("entities.active") == 0);
     }
@@ -97,7 +100,10 @@ class AlarmLoadClusterTest {
         try {
             this.mail.clock.advance(Duration.ofHours(1));
             await().until(() -> gauge("entities.active") >= 40 && this.mail.attempts.size() >= 8);
-            List<Integer> waiting = IntStream.range(0, 40).filter((id) -> !this.mail.attempts.contains("r" + id)).boxed().toList();
+            List<Integer> waiting = IntStream.range(0, 40)
+                .filter((id) -> !this.mail.attempts.contains("r" + id))
+                .boxed()
+                .toList();
 
             assertThat(waiting).hasSizeGreaterThan(20);
             assertThat(reminder(waiting.getFirst()).isPending()).isTrue();
@@ -124,7 +130,8 @@ class AlarmLoadClusterTest {
         await().until(() -> gauge("alarms.failing") == COUNT);
         assertThat(health().get("alarms")).asString().contains("Failed alarms");
         assertThat(dashboard()).contains("Alarms are failing or late");
-        assertThat(output.getAll().lines().filter((line) -> line.contains("the mail server is down"))).hasSizeBetween(1, 30);
+        assertThat(output.getAll().lines().filter((line) -> line.contains("the mail server is down"))).hasSizeBetween(1,
+                30);
 
         this.mail.failing = "";
         this.mail.clock.advance(Duration.ofMinutes(1));
@@ -136,13 +143,16 @@ class AlarmLoadClusterTest {
     void failingWritesAreReportedWithTheirCause() {
         start("jdbc");
         reminder(0).remindAt(this.mail.clock.instant().plusSeconds(60));
-        new JdbcTemplate(this.member.context().getBean(DataSource.class)).execute("alter table PROCESSHUB_ENTITY add constraint DISK_FULL check (epoch < 0) nocheck");
+        new JdbcTemplate(this.member.context().getBean(DataSource.class))
+            .execute("alter table PROCESSHUB_ENTITY add constraint DISK_FULL check (epoch < 0) nocheck");
 
-        assertThatThrownBy(() -> reminder(0).remindAt(this.mail.clock.instant().plusSeconds(90))).hasMessageContaining("DISK_FULL");
+        assertThatThrownBy(() -> reminder(0).remindAt(this.mail.clock.instant().plusSeconds(90)))
+            .hasMessageContaining("DISK_FULL");
 
         assertThat(health().get("writes")).asString().contains("DISK_FULL");
         assertThat(dashboard()).contains("Writes to the durable store are failing or slow", "DISK_FULL");
-        assertThat(meters().get("processhub.store.writes").functionTimers()).hasSize(2).allMatch((timer) -> timer.count() > 0);
+        assertThat(meters().get("processhub.store.writes").functionTimers()).hasSize(2)
+            .allMatch((timer) -> timer.count() > 0);
     }
 
     @Import({ Reminder.class, TestApplications.Database.class })

@@ -27,13 +27,15 @@ class AlarmBacklogTest {
     }
 
     private List<ChildKey> poll(int second) {
-        return this.backlog.select(this.due.iterator(), (_) -> true, this.active::contains, Instant.ofEpochSecond(second), Duration.ofSeconds(second));
+        return this.backlog.select(this.due.iterator(), (_) -> true, this.active::contains,
+                Instant.ofEpochSecond(second), Duration.ofSeconds(second));
     }
 
     @Test
     void delayOfAFailingAlarmDoublesUpToAMinuteAndEndsWithANewAlarm() {
         this.due.add(alarm("a", 0));
-        assertThat(IntStream.range(0, 200).filter((second) -> !poll(second).isEmpty())).containsExactly(0, 1, 3, 7, 15, 31, 63, 123, 183);
+        assertThat(IntStream.range(0, 200).filter((second) -> !poll(second).isEmpty())).containsExactly(0, 1, 3, 7, 15,
+                31, 63, 123, 183);
         assertThat(this.backlog.status().failing()).isOne();
 
         this.due.set(0, alarm("a", 200));

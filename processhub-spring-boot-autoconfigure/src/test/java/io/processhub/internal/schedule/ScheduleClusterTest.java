@@ -271,7 +271,10 @@ class ScheduleClusterTest {
     void runThatCouldNotBeStoredHappensAfterTheOutage(String accepted, boolean memberCrashes) {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
-        this.cluster.properties(EVERY_MINUTE, "test.database=" + url, "processhub.durability.store=jdbc", "processhub.save-timeout=1s").start(memberCrashes ? 2 : 1);
+        this.cluster
+            .properties(EVERY_MINUTE, "test.database=" + url, "processhub.durability.store=jdbc",
+                    "processhub.save-timeout=1s")
+            .start(memberCrashes ? 2 : 1);
         awaitNext("job", "12:01");
         TestMember member = this.cluster.awaitRunning(JOB);
         long epoch = member.hub().find(JOB).orElseThrow().epoch();

@@ -75,16 +75,21 @@ class TimetableTest {
             .isEqualTo(NOON.plusSeconds(600));
     }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(strings = { "UTC", "Z", "Europe/Berlin" })
     void dueRunSurvivesAChangeOfTheZone(ZoneId zone) {
         CronExpression daily = CronExpression.parse("0 0 12 * * *");
-        ScheduleState stored = ScheduleState.of(null, new Timetable.Cron(daily, ZoneId.of("Etc/UTC")), NOON.minusSeconds(60));
+        ScheduleState stored = ScheduleState.of(null, new Timetable.Cron(daily, ZoneId.of("Etc/UTC")),
+                NOON.minusSeconds(60));
 
-        assertThat(ScheduleState.of(stored, new Timetable.Cron(daily, zone), NOON.plusSeconds(60)).nextRun()).isEqualTo(NOON);
+        assertThat(ScheduleState.of(stored, new Timetable.Cron(daily, zone), NOON.plusSeconds(60)).nextRun())
+            .isEqualTo(NOON);
     }
 
-    /** The expected times come from watching each zone's wall clock, not from a cron parser. */
+    /**
+     * The expected times come from watching each zone's wall clock, not from a cron
+     * parser.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             @hourly          | false | ..:00
@@ -103,28 +108,33 @@ class TimetableTest {
         for (String id : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
             ZoneId zone = ZoneId.of(id);
             Timetable.Cron cron = new Timetable.Cron(CronExpression.parse(expression), zone);
-            for (ZoneOffsetTransition change = zone.getRules().nextTransition(Instant.now()); change != null && change.getInstant().isBefore(end); change = zone.getRules().nextTransition(change.getInstant())) {
+            for (ZoneOffsetTransition change = zone.getRules().nextTransition(Instant.now()); change != null
+                    && change.getInstant()
+                        .isBefore(end); change = zone.getRules().nextTransition(change.getInstant())) {
                 TreeSet<Instant> expected = watchClock(zone, change.getInstant(), fixedHours, matches);
                 for (int quarter = -12; quarter <= 12; quarter++) {
                     Instant time = change.getInstant().plusSeconds(900L * quarter);
                     assertThat(cron.next(time)).as("%s after %s", id, time).isEqualTo(expected.higher(time));
                 }
                 assertThat(cron.next(expected.first())).as(id).isEqualTo(expected.higher(expected.first()));
-                assertThat(cron.latest(expected.first(), change.getInstant())).as(id).isEqualTo(expected.floor(change.getInstant()));
+                assertThat(cron.latest(expected.first(), change.getInstant())).as(id)
+                    .isEqualTo(expected.floor(change.getInstant()));
                 checked++;
             }
         }
         assertThat(checked).isGreaterThan(100);
     }
 
-    private static TreeSet<Instant> watchClock(ZoneId zone, Instant around, boolean fixedHours, Predicate<String> matches) {
+    private static TreeSet<Instant> watchClock(ZoneId zone, Instant around, boolean fixedHours,
+            Predicate<String> matches) {
         TreeSet<Instant> due = new TreeSet<>();
         Instant start = around.minus(Duration.ofHours(30));
         LocalDateTime unseen = LocalDateTime.ofInstant(start, zone);
         for (int quarter = 0; quarter < 240; quarter++) {
             Instant time = start.plusSeconds(900L * quarter);
             LocalDateTime shown = LocalDateTime.ofInstant(time, zone);
-            // A fixed hour is due when the clock first reaches or passes it, and any other whenever the clock shows it.
+            // A fixed hour is due when the clock first reaches or passes it, and any
+            // other whenever the clock shows it.
             for (unseen = fixedHours ? unseen : shown; !unseen.isAfter(shown); unseen = unseen.plusMinutes(15)) {
                 if (matches.test(unseen.toLocalTime().toString())) {
                     due.add(time);

@@ -37,9 +37,11 @@ class HungSourceClusterTest {
                 case 2 -> "late-" + testEnded.join();
                 default -> "current";
             }, "note", null));
-            try (ConfigurableApplicationContext context = TestApplications.run(new SpringApplicationBuilder(Application.class)
-                .initializers((starting) -> starting.getBeanFactory().registerSingleton("tenants", source)),
-                    new TestCluster().properties("processhub.sources.interval=100ms", "processhub.sources.timeout=200ms"))) {
+            try (ConfigurableApplicationContext context = TestApplications.run(
+                    new SpringApplicationBuilder(Application.class)
+                        .initializers((starting) -> starting.getBeanFactory().registerSingleton("tenants", source)),
+                    new TestCluster().properties("processhub.sources.interval=100ms",
+                            "processhub.sources.timeout=200ms"))) {
 
                 await().until(() -> context.getBean(ProcessHubTemplate.class).find("current").isPresent());
                 await().until(connection::isClosed);

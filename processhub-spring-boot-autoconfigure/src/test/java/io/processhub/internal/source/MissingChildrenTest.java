@@ -48,7 +48,8 @@ class MissingChildrenTest {
 
     @Test
     void aShareOfZeroStopsNoChild() {
-        MissingChildren never = new MissingChildren(new SourceSettings(Duration.ofSeconds(30), 0, false, Duration.ofSeconds(30)));
+        MissingChildren never = new MissingChildren(
+                new SourceSettings(Duration.ofSeconds(30), 0, false, Duration.ofSeconds(30)));
         for (int i = 0; i < 4; i++) {
             assertThat(never.stoppable(keys(1), 1, false, i * SECOND * 30)).isEmpty();
         }

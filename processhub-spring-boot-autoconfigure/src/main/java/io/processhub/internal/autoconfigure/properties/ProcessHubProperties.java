@@ -48,7 +48,8 @@ import org.springframework.util.unit.DataSize;
  * and for loading an entity.
  * @param maxActiveEntities Number of active entities on one member above which the least
  * recently used ones are passivated.
- * @param maxConcurrentAlarms Number of alarms that one member runs at once. Keep it below the size of any connection pool that alarms share with calls.
+ * @param maxConcurrentAlarms Number of alarms that one member runs at once. Keep it below
+ * the size of any connection pool that alarms share with calls.
  * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
  * arguments, or a call's reply.
  * @param calls Queuing and execution of calls to children.
@@ -72,9 +73,10 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
         @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("5s") Duration saveTimeout,
-        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms, @DefaultValue("10MB") DataSize maxMessageSize,
-        @DefaultValue @NestedConfigurationProperty CallProperties calls, @DefaultValue VirtualThreads virtualThreads,
-        @DefaultValue("1m") Duration startupTimeout, @DefaultValue("60s") Duration shutdownTimeout,
+        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms,
+        @DefaultValue("10MB") DataSize maxMessageSize, @DefaultValue @NestedConfigurationProperty CallProperties calls,
+        @DefaultValue VirtualThreads virtualThreads, @DefaultValue("1m") Duration startupTimeout,
+        @DefaultValue("60s") Duration shutdownTimeout,
         @DefaultValue @NestedConfigurationProperty ClusterProperties cluster,
         @DefaultValue @NestedConfigurationProperty SourceProperties sources, @DefaultValue List<Child> children) {
 

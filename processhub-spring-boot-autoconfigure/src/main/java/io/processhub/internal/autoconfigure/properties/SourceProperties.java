@@ -16,7 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * source has at most ten children. If 0, a source never stops children.
  * @param stopUnlisted Whether to stop a child from processhub.children once no member
  * lists it. Otherwise, the child runs until it is stopped explicitly.
- * @param timeout Time after which a poll is interrupted and abandoned. Doubles after each abandoned poll, up to 16 times this value, so that a slow source still completes.
+ * @param timeout Time after which a poll is interrupted and abandoned. Doubles after each
+ * abandoned poll, up to 16 times this value, so that a slow source still completes.
  */
 public record SourceProperties(@DefaultValue("30s") Duration interval, @DefaultValue("0.5") double maxStoppedShare,
         @DefaultValue("false") boolean stopUnlisted, @DefaultValue("30s") Duration timeout) {

@@ -100,10 +100,10 @@ public final class HazelcastStateStore implements StateStore {
 
     @Override
     public AlarmIndex openAlarmIndex() {
-return this.map.openAlarmIndex();
-}
+        return this.map.openAlarmIndex();
+    }
 
-private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
+    private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
         StoredState state = new StoredState(claim.startId(), claim.epoch(), version, bytes);
         return submit(new StateCommand.Save(claim.key(), state), strict, (after) -> {
             StoredState there = Objects.requireNonNull(after);

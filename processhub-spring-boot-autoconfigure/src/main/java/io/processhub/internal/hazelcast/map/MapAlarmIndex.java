@@ -26,10 +26,12 @@ import io.processhub.internal.runtime.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the alarms in the state map that are due soon, so that a poll does not have to scan the map. Entry events keep the index current.
- * Hazelcast can lose events, so the map is scanned again after a membership change, and occasionally otherwise.
+ * Tracks the alarms in the state map that are due soon, so that a poll does not have to
+ * scan the map. Entry events keep the index current. Hazelcast can lose events, so the
+ * map is scanned again after a membership change, and occasionally otherwise.
  * <p>
- * A Hazelcast index cannot do this job: its definition would spread to members of earlier versions, whose entries lack the attribute.
+ * A Hazelcast index cannot do this job: its definition would spread to members of earlier
+ * versions, whose entries lack the attribute.
  */
 final class MapAlarmIndex implements AlarmIndex {
 
@@ -77,7 +79,8 @@ final class MapAlarmIndex implements AlarmIndex {
             scan(now.plus(HORIZON));
             // After a membership change, data may still be migrating or merging.
             boolean stable = this.members.isEmpty() || current.equals(this.members);
-            this.nextScan = begin + Math.max(MIN_SCAN_INTERVAL, stable ? (System.nanoTime() - begin) * SCAN_INTERVAL_FACTOR : 0);
+            this.nextScan = begin
+                    + Math.max(MIN_SCAN_INTERVAL, stable ? (System.nanoTime() - begin) * SCAN_INTERVAL_FACTOR : 0);
             this.members = current;
         }
         List<StateKey> keys = List.copyOf(this.changed);

@@ -59,7 +59,7 @@ final class StateMap {
     }
 
     AlarmIndex openAlarmIndex() {
-return new MapAlarmIndex(this.hazelcast, this.name);
-}
+        return new MapAlarmIndex(this.hazelcast, this.name);
+    }
 
 }

@@ -174,7 +174,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
             .failsWithin(Duration.ofSeconds(5));
     }
 
-@Test
+    @Test
     void alarmIndexFollowsChangesWithoutScanningTheMapForEachPoll() {
         HazelcastStateStore writer = new HazelcastStateStore(members.get(1), "alarms");
         IntStream.range(0, 20).forEach((id) -> setAlarm(writer, id, 1, Instant.ofEpochSecond(id * 100L)));
@@ -186,9 +186,12 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
                 DueAlarm moved = new DueAlarm(now, EntityKeys.of("cart", "c" + id));
                 setAlarm(writer, id, 2, now);
                 setAlarm(writer, id - 1, 3, null);
-                Awaitility.await().pollInterval(Duration.ofMillis(5)).untilAsserted(() -> assertThat(index.due(now)).toIterable().hasSize(2).endsWith(moved));
+                Awaitility.await()
+                    .pollInterval(Duration.ofMillis(5))
+                    .untilAsserted(() -> assertThat(index.due(now)).toIterable().hasSize(2).endsWith(moved));
             }
-            assertThat(members.get(0).getMap(HazelcastStateStore.name("alarms")).getLocalMapStats().getQueryCount()).isBetween(1L, 9L);
+            assertThat(members.get(0).getMap(HazelcastStateStore.name("alarms")).getLocalMapStats().getQueryCount())
+                .isBetween(1L, 9L);
 
             setAlarm(writer, 20, 1, now.plusSeconds(3600));
             assertThat(index.due(now.plusSeconds(3600))).toIterable().hasSize(3);
@@ -198,7 +201,9 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
     private static void setAlarm(HazelcastStateStore store, int id, long version, Instant time) {
         StateEnvelope envelope = StateEnvelope.decode(new byte[1]);
         envelope.setAlarm(time);
-        store.save(new StateClaim(EntityKeys.of("cart", "c" + id), 0, 1), version, envelope.encode()).toCompletableFuture().join();
+        store.save(new StateClaim(EntityKeys.of("cart", "c" + id), 0, 1), version, envelope.encode())
+            .toCompletableFuture()
+            .join();
     }
 
 }
