@@ -68,6 +68,9 @@ public final class SqlExecutor {
 
     private volatile Outage outage = new Outage("", System.nanoTime());
 
+    /** Rejects only writes, each of which would otherwise open a new connection. */
+    private volatile Outage readOnly = this.outage;
+
     /** Work on one connection. It is repeated after a conflict. */
     public interface Work<T> {
 
@@ -76,6 +79,13 @@ public final class SqlExecutor {
     }
 
     private record Outage(String reason, long end) {
+
+        void requireEnded() {
+            if (this.end - System.nanoTime() > 0) {
+                throw new NotStoredException(FAILURE_PREFIX + this.reason);
+            }
+        }
+
     }
 
     public SqlExecutor(DataSource database, Duration limit) {
@@ -105,7 +115,7 @@ public final class SqlExecutor {
             T result = work.run(session);
             session.commit();
             return result;
-        });
+        }, this.limit);
     }
 
     /**
@@ -114,10 +124,16 @@ public final class SqlExecutor {
      * @throws IllegalStateException if it failed and may have changed something
      */
     public <T> T execute(Work<T> work) {
-        Outage last = this.outage;
-        if (last.end() - System.nanoTime() > 0) {
-            throw new NotStoredException(FAILURE_PREFIX + last.reason());
-        }
+        return execute(work, Duration.ZERO);
+    }
+
+    /**
+     * Run work.
+     * @param commitGrace how much longer to wait for a commit that has been sent, to
+     * avoid an unknown outcome
+     */
+    private <T> T execute(Work<T> work, Duration commitGrace) {
+        this.outage.requireEnded();
         Operation operation = new Operation();
         Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
         try {
@@ -125,7 +141,9 @@ public final class SqlExecutor {
                 return result.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
             }
             catch (TimeoutException ex) {
-                return result.get(operation.extraTime().toNanos(), TimeUnit.NANOSECONDS);
+                return result.get(operation.extraTime()
+                    .plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO)
+                    .toNanos(), TimeUnit.NANOSECONDS);
             }
         }
         catch (TimeoutException ex) {
@@ -234,7 +252,13 @@ public final class SqlExecutor {
                         && SqlExecutor.this.database instanceof HubConnectionPool pool) {
                     abort();
                     pool.closeIdle();
-                    pause(describe(ex), PAUSE_AFTER_ERROR);
+                    if (kind == SqlFailure.READ_ONLY) {
+                        SqlExecutor.this.readOnly = new Outage(describe(ex),
+                                System.nanoTime() + PAUSE_AFTER_ERROR.toNanos());
+                    }
+                    else {
+                        pause(describe(ex), PAUSE_AFTER_ERROR);
+                    }
                 }
                 throw ex;
             }
@@ -268,6 +292,9 @@ public final class SqlExecutor {
         }
 
         private int commit(SqlSession.Commit commit) throws SQLException {
+            if (this.commits.get() == 0) {
+                SqlExecutor.this.readOnly.requireEnded();
+            }
             synchronized (this) {
                 requireAwaited();
                 this.commits.incrementAndGet();

@@ -120,7 +120,8 @@ abstract class BusyDatabaseContract {
             failing.join();
             operator.rollback();
         }
-        await().ignoreExceptions().untilAsserted(() -> locked.forEach((note) -> note.save("unlocked")));
+        await().ignoreExceptionsInstanceOf(RuntimeException.class)
+            .untilAsserted(() -> locked.forEach((note) -> note.save("unlocked")));
     }
 
     /** Freezes one member after each round trip of a write. */
@@ -146,7 +147,8 @@ abstract class BusyDatabaseContract {
                 await().pollInterval(Duration.ofMillis(5)).until(() -> write.isDone() || relay.isFrozen());
                 frozen = relay.isFrozen();
             }
-            await().ignoreExceptions().untilAsserted(() -> keys.forEach((key) -> write(store, database(), key, 3)));
+            await().ignoreExceptionsInstanceOf(RuntimeException.class)
+                .untilAsserted(() -> keys.forEach((key) -> write(store, database(), key, 3)));
         }
         finally {
             for (AutoCloseable resource : open) {

@@ -12,9 +12,12 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.ChildKey;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
@@ -172,6 +175,31 @@ class PostgresTest {
             return postgres.url();
         }
 
+        /**
+         * A session keeps the setting with which it began, as one on a demoted server
+         * does.
+         */
+        @Test
+        void readOnlySessionsServeReadsAndAreReplaced() {
+            TABLES.createForEntities(database());
+            jdbc().execute(
+                    "create role demoted superuser login; alter role demoted set default_transaction_read_only = on");
+            DataSource driver = new DriverManagerDataSource(url().replace("user=test", "user=demoted"));
+            try (HubConnectionPool pool = new HubConnectionPool(driver, () -> driver, 2, Duration.ofHours(1))) {
+                JdbcEntityStore store = new JdbcEntityStore(pool, TABLES, "hub", TestApplications.LONG);
+                Set<ChildKey> keys = Set.of(ChildKey.of("a"));
+                Runnable write = () -> store.update(keys, (_, _) -> new EntityStore.Entry(1, 1, null, null));
+                assertThatExceptionOfType(NotStoredException.class).isThrownBy(write::run)
+                    .withMessageContaining("read-only");
+                assertThat(store.read(keys)).isEmpty();
+
+                jdbc().execute("alter role demoted reset default_transaction_read_only");
+
+                await().ignoreException(NotStoredException.class).untilAsserted(write::run);
+                assertThat(store.read(keys)).hasSize(1);
+            }
+        }
+
         @Test
         void currentSchemaIsNotLockedAtStartup() throws SQLException {
             Runnable create = () -> {
@@ -235,14 +263,22 @@ class PostgresTest {
 
     }
 
-    @Nested
-    class ArbiterWithSerializableDefault extends ArbiterContract {
+    @Test
+    void arbitersConfirmConcurrentlyIfTheDefaultIsolationIsSerializable() {
+        DataSource database = new DriverManagerDataSource(postgres.url() + SERIALIZABLE);
+        DurableTables tables = new DurableTables("SERIAL_");
+        tables.createForArbiter(database);
+        new JdbcTemplate(database).update("insert into SERIAL_RULING values ('hub', 1, '', 0, 1, 0)");
+        Runnable member = () -> {
+            JdbcArbiter arbiter = new JdbcArbiter(database, tables, "hub", TestApplications.LONG);
+            for (int i = 0; i < 200; i++) {
+                assertThat(arbiter.ask(new Effect.CallArbiter(1, null, Duration.ZERO)).toCompletableFuture().join())
+                    .isNotNull();
+            }
+            arbiter.release();
+        };
 
-        @Override
-        DataSource database() {
-            return new DriverManagerDataSource(postgres.url() + SERIALIZABLE);
-        }
-
+        Race.run(member, member, member, member);
     }
 
 }

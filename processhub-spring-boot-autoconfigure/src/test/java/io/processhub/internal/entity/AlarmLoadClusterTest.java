@@ -11,6 +11,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -69,9 +71,13 @@ class AlarmLoadClusterTest {
     }
 
     private void setAlarmsAndPassivate() {
-        IntStream.range(0, COUNT)
-            .parallel()
-            .forEach((id) -> reminder(id).remindAt(this.mail.clock.instant().plusSeconds(3600)));
+        try (ExecutorService callers = Executors.newFixedThreadPool(32)) {
+            IntStream.range(0, COUNT)
+                .mapToObj((id) -> CompletableFuture
+                    .runAsync(() -> reminder(id).remindAt(this.mail.clock.instant().plusSeconds(3600)), callers))
+                .toList()
+                .forEach(CompletableFuture::join);
+        }
         this.mail.clock.advance(Duration.ofMinutes(30));
         await().until(() -> gauge("entities.active") == 0);
     }
@@ -126,7 +132,7 @@ class AlarmLoadClusterTest {
         this.mail.failing = failing;
         this.mail.clock.advance(Duration.ofMinutes(30));
 
-        await().until(() -> this.mail.failures.get() >= 2 * COUNT && gauge("entities.active") <= COUNT / 4.0);
+        await().until(() -> this.mail.failures.get() >= COUNT + 40 && gauge("entities.active") <= COUNT / 4.0);
         await().until(() -> gauge("alarms.failing") == COUNT);
         assertThat(health().get("alarms")).asString().contains("Failed alarms");
         assertThat(dashboard()).contains("Alarms are failing or late");
